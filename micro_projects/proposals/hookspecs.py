@@ -221,7 +221,7 @@ class Ending(NamedTuple):
     provider: str
     has_contributions: bool
     remark: str = ""
-    """That the result differs from what was proposed."""
+    """A sentence saying that the work or its price changed, if it did."""
 
 
 class Delivery(NamedTuple):

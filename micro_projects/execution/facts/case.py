@@ -99,6 +99,17 @@ def find_retention_end(standing: Standing, balance: Balance) -> date | None:
     return add_months(start, months) if start else date.max
 
 
+def find_last_retention_end(standing: Standing) -> date | None:
+    """Return the first day on which all retention that is held may be released; None if no paper gives it."""
+    ends = [
+        find_retention_end(standing, balance) or date.max
+        for balance in standing.contracts
+        if balance.retained
+    ]
+    last = max(ends, default=date.max)
+    return None if last == date.max else last
+
+
 def _spread_back(excess: Money, payments: Sequence[ProjectFact]) -> dict[int | None, Money]:
     """Return each payment's part of an excess, by paper id. The latest caused it."""
     parts = {}

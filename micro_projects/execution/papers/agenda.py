@@ -45,7 +45,7 @@ _PAPER_TASKS = {
     "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "采购或开展活动")),
     "account": (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算")),
 }
-_RETAINED = (N_("质保期满后退还质保金%(amount)s"), NC_("task", "退还质保金"))
+_RETAINED = (N_("到期后退还质保金%(amount)s"), NC_("task", "退还质保金"))
 _SIGNED = (N_("打印的表单签好后，拍照上传"), NC_("task", "上传签好的单据"))
 _DRAFT = (N_("有单据草稿尚未提交"), NC_("task", "提交单据草稿"))
 _HELD = N_("付款已暂停，或尚有问题未整改")

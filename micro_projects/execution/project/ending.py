@@ -78,7 +78,7 @@ def _build_ending(page: ProjectPage, proposal: Proposal) -> Ending:
         ),
         provider=page.provider,
         has_contributions=bool(page.contributed),
-        remark=_("实施内容与提案不完全相同，详见项目记录。") if _differs_from_proposal(page) else "",
+        remark=_("内容或金额有变动，详见项目记录。") if _differs_from_proposal(page) else "",
     )
 
 

@@ -65,7 +65,6 @@ from micro_projects.proposals.proposal.status_labels import (
     UNSENT,
     VOTE_OVER,
     WHEN_RETURNED,
-    WITHDRAWN_BY_STAFF,
     WITHOUT_SECONDERS,
 )
 from micro_projects.proposals.versions import rules as version_rules
@@ -92,7 +91,7 @@ def translate_sentence(sentence: Sentence) -> str:
 
 _DONE_ELSEWHERE = frozenset(
     f"proposal.{act}"
-    for act in ("submit", "withdraw", "appeal", "prior_review", "send_back", "approve", "refuse")
+    for act in ("submit", "withdraw_by_staff", "appeal", "prior_review", "send_back", "approve", "refuse")
 )
 """Steps that staff may enter days after they were taken."""
 
@@ -127,7 +126,7 @@ def build_timeline(proposal: Any) -> list[dict[str, Any]]:
             step.at,
             _(_reword_for_decider(STEPS[step.act], later_stages)),
             "",
-            WITHDRAWN_BY_STAFF if _is_withdrawal_by_staff(proposal, step) else step.act,
+            step.act,
             _format_step_time(proposal, step),
         )
         for step in history
@@ -138,10 +137,6 @@ def build_timeline(proposal: Any) -> list[dict[str, Any]]:
         for at, title, url, act, when in ordered
     ]
     return entries + later_stages if reached_ballot else entries
-
-
-def _is_withdrawal_by_staff(proposal: Proposal, step: page_queries.HistoryEvent) -> bool:
-    return step.act == "proposal.withdraw" and step.person_id != proposal.author_id
 
 
 def _format_step_time(proposal: Proposal, step: page_queries.HistoryEvent) -> str:

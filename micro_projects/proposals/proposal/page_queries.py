@@ -65,7 +65,13 @@ from micro_projects.proposals.proposal.models import (
 )
 from micro_projects.proposals.proposal.queries import carry_until
 from micro_projects.proposals.proposal.seconding_queries import seconded_by
-from micro_projects.proposals.proposal.status_labels import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
+from micro_projects.proposals.proposal.status_labels import (
+    DECIDING,
+    NOT_VOTED_ON,
+    OFFICE,
+    STEPS,
+    WITHDRAWN_BY_STAFF,
+)
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -384,6 +390,7 @@ def load_history(proposal_id: int) -> list[HistoryEvent]:
 @built_once
 def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     unvoted = (AuditEntry.act == "proposal.not_fund") & ~AuditEntry.facts.contains('"round"')
+    withdrawn_by_staff = (AuditEntry.act == "proposal.withdraw") & AuditEntry.on_behalf_of.is_not(None)
     by_office = AuditEntry.facts.contains(_BY_OFFICE_FACT, autoescape=True)
     met_at = select(func.max(_SESSION.c.opened_at)).where(
         _SESSION.c.id == _ITEM.c.session_id,
@@ -410,9 +417,12 @@ def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     )
     acts = select(
         AuditEntry.at.label("at"),
-        case((unvoted, NOT_VOTED_ON), (by_office, AuditEntry.act + OFFICE), else_=AuditEntry.act).label(
-            "act"
-        ),
+        case(
+            (unvoted, NOT_VOTED_ON),
+            (withdrawn_by_staff, WITHDRAWN_BY_STAFF),
+            (by_office, AuditEntry.act + OFFICE),
+            else_=AuditEntry.act,
+        ).label("act"),
         literal(None, Text()).label("notice"),
         literal(0).label("kind"),
         AuditEntry.id.label("turn"),

@@ -10,6 +10,7 @@ NOT_VOTED_ON = "proposal.not_fund.unvoted"
 """The step key for ``proposal.not_fund`` without a round, when a voided vote was not repeated."""
 OFFICE = ".by_office"
 """Suffix of a step key when the sub-district decided in the council's place."""
+WITHDRAWN_BY_STAFF = "proposal.withdraw_by_staff"
 STEPS = {
     "proposal.submit": N_("提案已提交"),
     "proposal.pool": N_("提案进入项目库"),
@@ -47,6 +48,7 @@ STEPS = {
     "proposal.not_ask_district": N_("议事会不提请复议"),
     "proposal.overdue": N_("到期未登记，已公开"),
     "proposal.withdraw": N_("提案人撤回"),
+    WITHDRAWN_BY_STAFF: N_("提案人撤回"),
     "proposal.lapse": N_("因期限届满或批次结束而终止"),
     "proposal.expire": N_("逾期未提交新版本，已失效"),
     "proposal.urge": N_("街道应急立项"),
@@ -142,7 +144,6 @@ IN_OPEN_DISCUSSION = N_("正在公开讨论，您可以在网上或到窗口评�
 ASK_WITH_OFFICE = N_(
     "不予审定，依据和理由如下。因议事会应到不足五人，由街道在%(until)s前代为决定是否提请区里复议。"
 )
-WITHDRAWN_BY_STAFF = "proposal.withdraw_by_staff"
 AFTER = {
     ("withdrawn", WITHDRAWN_BY_STAFF): N_("工作人员已代提案人撤回。"),
     **dict.fromkeys(

@@ -10,8 +10,10 @@ from builders import word_files as word
 from builders.paper_pages import PaperPages
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.project.rules import add_months
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.web.formatting import day
 from support.task_lists import find_task_lines
 
 pytestmark = pytest.mark.founded
@@ -89,6 +91,8 @@ def test_retention_falls_due_by_its_own_period_while_the_warranty_runs_on(staff)
     papers.record(works, *ramp)
     works.clock.forward(timedelta(days=351))
     assert list_tasks(works) == ["质保金¥2,820.00已到期"]
+    page = works.app.test_client().get(f"/projects/{works.code}/warranty").text
+    assert f"{day(add_months(ramp[6].day, 12))}起可退还" in page
     assert works.project.retention_until > works.today() + timedelta(days=300)
 
 

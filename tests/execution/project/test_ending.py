@@ -79,7 +79,7 @@ def test_the_ending_says_when_the_work_differs_from_the_proposal(works, changes_
     (ending,) = read(works, f"/proposals/{works.code}", "//*[@id='ending']")
     with works.app.test_request_context():
         shared = sharing.format_share_text(sharing.load_share_content("proposal", works.code, works.now))
-    assert ["与提案不完全相同" in text for text in (ending, shared)] == [changes_scope] * 2
+    assert ["内容或金额有变动" in text for text in (ending, shared)] == [changes_scope] * 2
 
 
 def test_the_sharing_picture_drops_a_photo_once_it_is_hidden(works):

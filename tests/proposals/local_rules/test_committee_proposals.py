@@ -7,6 +7,8 @@ from builders.local_rules import LocalBatch
 from micro_projects.community.people.actions import add_role_holding
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.actions import withdraw
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.integrity_checks import findings
@@ -55,3 +57,15 @@ def test_pooled_proposal_enters_the_next_batch_without_seconders(batch):
     batch.pass_days(2)
     assert (seats.code, seats.state) == ("FT-LH-2026B2-001", "seconded")
     assert findings() == []
+
+
+def test_a_successor_withdraws_the_committees_proposal_as_its_author(batch):
+    seats = batch.propose_as_committee()
+    with begin_write() as now:
+        since = now.astimezone(ZONE).date()
+        add_role_holding(
+            CLOCK_ACTOR, seats.place_id, batch.as_("resident20").id, "committee", since, None, now
+        )
+    with begin_write() as now:
+        withdraw(batch.as_("resident20"), seats, now)
+    assert "提案人已经撤回" in batch.read("committee", f"/proposals/{seats.code}")

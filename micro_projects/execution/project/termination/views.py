@@ -11,6 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors.models import Contractor
+from micro_projects.execution.facts.case import find_last_retention_end
 from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.debts import queries as debt_queries
 from micro_projects.execution.on_screen.debts.rules import Debt
@@ -278,6 +279,7 @@ def warranty(code: str) -> str:
         defects=warranty_queries.defects(project, ruleset.defect_days),
         warranty=warranty_queries.find_warranty(project, ruleset.defect_days),
         months=get_warranty_months(project),
+        retention_due_on=page.standing and find_last_retention_end(page.standing),
         supplier=(load_standing(project.id).party if project.on_paper else "")
         or (page.contractor.name if page.contractor else ""),
         repairs=repairs,

@@ -30,7 +30,7 @@ from micro_projects.supervision.oversight.supervisors import seating
 from micro_projects.supervision.oversight.supervisors.seat_queries import find_at_capacity
 from micro_projects.supervision.oversight.supervisors.supervision_actions import (
     build_message_params,
-    find_stood_aside,
+    find_recused_members,
     related,
 )
 from micro_projects.web.access import permit
@@ -55,7 +55,7 @@ def find_candidates(project: Project, appointer_id: int, now: datetime) -> set[i
     people -= with_households([appointer_id, *(row.person_id for row in holders if row.role in NEVER_FREE)])
     people -= (
         related(project)
-        | find_stood_aside(project)
+        | find_recused_members(project)
         | list_recused_people(project.id)
         | _find_handlers(project)
     )

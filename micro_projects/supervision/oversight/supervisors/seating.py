@@ -19,7 +19,7 @@ from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors.supervision_actions import (
     build_message_params,
-    find_stood_aside,
+    find_recused_members,
     related,
 )
 from micro_projects.web.formatting import ZONE
@@ -28,7 +28,7 @@ from micro_projects.web.i18n.messages import build_message
 
 def find_barred_people(project: Project, now: datetime) -> set[int]:
     """A conflict of interest, a recusal, an author's household or their role bars a person from supervising."""
-    return related(project) | find_stood_aside(project) | queries.list_barred_by_role(project.path, now)
+    return related(project) | find_recused_members(project) | queries.list_barred_by_role(project.path, now)
 
 
 def seat_supervisor(

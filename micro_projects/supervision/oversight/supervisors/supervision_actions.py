@@ -109,7 +109,7 @@ def related(project: Project) -> set[int]:
     return interested(project) | households(project.proposal_id or 0)
 
 
-def find_stood_aside(project: Project) -> set[int]:
+def find_recused_members(project: Project) -> set[int]:
     """Return the council members who were recused when the project or its proposal was on an agenda."""
     return list_recused_from([project.id, project.proposal_id or 0])
 
