@@ -30,7 +30,7 @@ def staff(works):
 def list_tasks(works):
     lines = find_task_lines(works.as_("worker1"), works.now, works.code)
     steps = [line["what"] for line in lines if line["step"] in ("project.enter_papers", "project.pay")]
-    return [what for what in steps if not what.startswith(("补录", "质保期满后"))]
+    return [what for what in steps if not what.startswith(("补录", "到期后"))]
 
 
 def list_payables(staff, who="worker1"):
