@@ -2,7 +2,8 @@
 
 Declare the expected columns as a `Table` (`columns.py`), load the file with `read_workbook` (`loading.py`), and
 get rows and errors from `read` (`reading.py`, the file to read first). `cell_types.py` parses cells; `guessing.py`
-matches unknown headings; `choices.py` holds the user's corrections; `writing.py` exports.
+matches unknown headings; `choices.py` holds the user's corrections; `row_kinds.py` leaves rows out by a status or
+type; `writing.py` exports.
 """
 
 from micro_projects.tables.choices import Choices, Layout

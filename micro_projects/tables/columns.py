@@ -57,6 +57,8 @@ class Kind:
     """Display labels for parsed values."""
     looks: Callable[[str], object] | None = None
     """Whether a cell's text is typical of this type; used to recognise a column under an unknown heading."""
+    sorts: bool = False
+    """Whether a cell that reads as False leaves its row out (`row_kinds.py`)."""
 
 
 class CellError(Exception):

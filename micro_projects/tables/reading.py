@@ -14,6 +14,7 @@ from micro_projects.tables import cell_types, headings, spreadsheet
 from micro_projects.tables.choices import READ, Choices, Layout, letter
 from micro_projects.tables.columns import CellError, Column, ColumnFormat, Table, normalize_heading
 from micro_projects.tables.headings import Headings
+from micro_projects.tables.row_kinds import LEAVE_OUT, UNSORTED_BLANK, LeftOut
 from micro_projects.tables.rows import Fault, Row, format_rows
 from micro_projects.tables.workbook import FILTERED, FORMULA_ERRORS, HIDDEN, STRUCK, Value, Workbook
 
@@ -57,6 +58,8 @@ REPLACED = N_("已将“%(column)s”中的“%(typed)s”识别为“%(meant)s�
 FILLED = N_("未填写“%(column)s”的行均按“%(meant)s”读取。")
 OTHER_SHEETS = N_("仅读取了工作表“%(sheet)s”，未读取：%(sheets)s。")
 SKIPPED = N_("已按您的选择跳过第 %(rows)s 行。")
+SORTED_OUT = N_("第 %(rows)s 行的“%(column)s”为“%(typed)s”，未计入。")
+BLANK_SORTED_OUT = N_("第 %(rows)s 行的“%(column)s”未填写，未计入。")
 LEFT_OUT = {
     HIDDEN: N_("第 %(rows)s 行在表格中已隐藏，未读取。"),
     FILTERED: N_("第 %(rows)s 行在表格中被筛选隐藏，未读取。"),
@@ -114,6 +117,8 @@ class ParsedTable:
     unread: Sequence[str] = ()
     """Unrecognised headings that have data below them."""
     layouts: Sequence[Layout] = ()
+    left_out: Sequence[LeftOut] = ()
+    """The rows that a column of kinds keeps out of `rows`."""
 
     @property
     def sheet(self) -> str:
@@ -143,7 +148,7 @@ def read_below(
         for number in range(at.below, last):
             if (row_defaults := defaults.get(number, {})) is not None:
                 reader.row(number, at.sheet.rows[number], row_defaults)
-        require(reader.rows or reader.faults or defaults, NO_ROWS)
+        require(reader.rows or reader.faults or reader.left_out or defaults, NO_ROWS)
         return reader.result()
 
 
@@ -203,6 +208,12 @@ class _RowParser:
             for column in table.columns
             if column.key not in at.places and at.choices.meanings.get(column.key, {}).get("")
         ]
+        self.sorters = {
+            column.key: position
+            for column, position, _ in self.columns
+            if column.kind.sorts and any(_get_cell(row, position) != "" for row in at.sheet.rows[at.below :])
+        }
+        self.left_out: list[LeftOut] = []
         self.skipped = at.choices.list_skipped(at.sheet)
         self.noted: dict[tuple[str, str], list[int]] = {}
         """Row numbers by note and the text that it quotes."""
@@ -292,10 +303,17 @@ class _RowParser:
         faults: list[Fault],
     ) -> None:
         self._remember_cells(row, filled)
+        stray_faults = list(self._beside(number, row, filled))
+        # The other cells of a row that is left out need not be valid.
+        if (key := next((key for key in self.sorters if cells.get(key) is False), "")) and not stray_faults:
+            position = self.sorters[key]
+            cell = row[position] if position in filled else self.shared.get((number, position), _NOTHING)
+            typed = cell_types.as_text(self.above.get(position, cell) if is_ditto(cell) else cell)
+            self.left_out.append(LeftOut(number + 1, key, typed))
+            return
         if comments := self.at.sheet.comments.get(number):
             self.noted.setdefault((COMMENTED, ""), []).append(number + 1)
             self._note_remark(number, " ".join(comments.values()))
-        stray_faults = list(self._beside(number, row, filled))
         if stray_faults or faults:
             self.faults += stray_faults or faults
             return
@@ -334,6 +352,8 @@ class _RowParser:
         inputs: list[tuple[Column, Value, ColumnFormat]] = []
         for column, position, column_format in self.columns:
             cell = row[position] if position in filled else self.shared.get((number, position), _NOTHING)
+            if column.kind.sorts and is_ditto(cell):  # the question is about the kind, not the mark
+                cell = self.above.get(position, _NOTHING)
             if position < filled[0] and column.may_be_empty and column.kind.merges:
                 cell = self.opened.get(position, cell)  # a sub-district named only beside its subtotal
             inputs.append((column, cell, column_format))
@@ -366,7 +386,9 @@ class _RowParser:
         """Return what the user said the cell means, or else the cell; for a ditto, the cell above."""
         meanings = self.at.choices.meanings.get(column.key)
         if meanings and (cell_text := cell_types.as_text(cell)) in meanings:
-            cell = self.replaced[column.heading, cell_text] = meanings[cell_text]
+            cell = meanings[cell_text]
+            if cell != LEAVE_OUT:  # such rows have a note of their own
+                self.replaced[column.heading, cell_text] = cell
         if is_ditto(cell) and column.kind.merges:
             return self.above.get(self.at.places.get(column.key, -1), _NOTHING)
         return cell
@@ -386,6 +408,8 @@ class _RowParser:
         if cell == "" or (isinstance(cell, str) and not cell.strip()):
             if column.required and not column.may_be_empty:
                 raise CellError(EMPTY_BELOW if self.before.get(column.key) else EMPTY)
+            if column.key in self.sorters and column.kind.blank is None:
+                raise CellError(UNSORTED_BLANK)
             return column.kind.blank
         if cell == spreadsheet.NO_RESULT:
             raise CellError(NO_RESULT)
@@ -449,6 +473,7 @@ class _RowParser:
             )
             for (column, cell_text), replacement in self.replaced.items()
         ]
+        notes += self._note_left_out()
         notes += [Note(UNREAD, {"heading": unread})] if unread else []
         merged_positions = {position for _, position in self.shared}
         notes += [
@@ -458,7 +483,17 @@ class _RowParser:
             notes.append(Note(PASSED, {"rows": format_rows([number + 1 for number in self.passed])}))
         heading_texts = {column.key: self.at.written[position] for column, position, _ in self.columns}
         heading_texts |= {column.key: column.heading for column in self.constants}
-        return ParsedTable(self.rows, notes, self.faults, heading_texts, headings, self.at.layouts)
+        return ParsedTable(
+            self.rows, notes, self.faults, heading_texts, headings, self.at.layouts, self.left_out
+        )
+
+    def _note_left_out(self) -> Iterator[Note]:
+        lines: dict[tuple[str, str], list[int]] = {}
+        for row in self.left_out:
+            lines.setdefault((self.at.written[self.sorters[row.key]], row.value), []).append(row.line)
+        for (heading, typed), numbers in lines.items():
+            facts = {"rows": format_rows(numbers), "column": heading, "typed": typed[:40]}
+            yield Note(SORTED_OUT if typed else BLANK_SORTED_OUT, facts)
 
 
 def _is_blank(cell: Value) -> bool:

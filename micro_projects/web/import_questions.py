@@ -13,6 +13,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Choices, Layout, Table, cell_types
 from micro_projects.tables.choices import SourceColumn
 from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.row_kinds import COUNT, LEAVE_OUT, LeftOut
 from micro_projects.tables.rows import Fault
 from micro_projects.web.import_choices import NOTHING
 
@@ -30,9 +31,11 @@ class ValueQuestion:
     options: Sequence[str] = ()
     answer: str = ""
     prompt: str = ""
-    """The importer's own wording; the options are then only suggestions."""
+    """The importer's own wording; the options are then only suggestions, unless `fixed`."""
     open_ended: bool = False
     """Whether an answer other than the options may be typed."""
+    fixed: bool = False
+    """Whether the options are the only answers, so that the cell cannot be emptied either."""
 
     def label_options(self) -> list[tuple[str, str]]:
         return [(option, str(_(option))) for option in self.options if option]
@@ -105,7 +108,7 @@ class ColumnQuestions:
 
 
 class HasUnread(Protocol):
-    """A parse result. Its `layouts` and `faults` are used too, if it has them."""
+    """A parse result. Its `layouts`, `faults` and `left_out` are used too, if it has them."""
 
     @property
     def unread(self) -> Sequence[str]:
@@ -141,7 +144,10 @@ def build_column_questions(
         [(column.key, column.heading) for column in table.columns],
         choices,
         _qualify_labels(layouts),
-        _build_value_questions(table, choices, [*constants, *row_faults]),
+        [
+            *_build_kind_questions(table, choices, row_faults, getattr(found, "left_out", ()), layouts),
+            *_build_value_questions(table, choices, [*constants, *row_faults]),
+        ],
         blocked=bool(row_faults) or isinstance(found, Refused),
         unmapped=isinstance(found, Refused),
         strict=table.strict,
@@ -168,6 +174,30 @@ def _qualify_labels(layouts: Sequence[Layout]) -> list[Layout]:
     ]
 
 
+def _build_kind_questions(
+    table: Table,
+    choices: Choices,
+    faults: Sequence[Fault],
+    left_out: Sequence[LeftOut],
+    layouts: Sequence[Layout],
+) -> Iterator[ValueQuestion]:
+    """Ask whether each unknown kind of row counts; the answered ones and those left out can be changed."""
+    written = {column.key: column.heading for layout in layouts for column in layout.columns}
+    for column in (column for column in table.columns if column.kind.sorts):
+        unknown = dict.fromkeys(fault.value for fault in faults if fault.key == column.key)
+        answers = dict.fromkeys(list(unknown)[:MOST_ASKED], "")
+        answers |= {row.value: LEAVE_OUT for row in left_out if row.key == column.key}
+        answers |= choices.meanings.get(column.key, {})
+        heading = written.get(column.key) or column.heading
+        for value, answer in answers.items():
+            prompt = (
+                _("“%(column)s”为“%(typed)s”的行", column=heading, typed=value[:40])
+                if value
+                else _("“%(column)s”未填写的行", column=heading)
+            )
+            yield ValueQuestion(column.key, heading, value, (COUNT, LEAVE_OUT), answer, prompt, fixed=True)
+
+
 def _build_value_questions(table: Table, choices: Choices, faults: Sequence[Fault]) -> list[ValueQuestion]:
     """Return one question per distinct unknown value, followed by those already answered."""
     # An answer that settled nothing keeps its options.
@@ -182,6 +212,7 @@ def _build_value_questions(table: Table, choices: Choices, faults: Sequence[Faul
             open_ended=True,
         )
         for column in table.columns
+        if not column.kind.sorts
         for old, new in choices.meanings.get(column.key, {}).items()
     ]
     covered = {(question.key, text) for question in answered for text in (question.value, question.answer)}
@@ -189,7 +220,9 @@ def _build_value_questions(table: Table, choices: Choices, faults: Sequence[Faul
     questions: list[ValueQuestion] = []
     for fault in faults:
         column = table.by_key.get(fault.key)
-        if column is None or (fault.key, fault.value) in covered or len(questions) == MOST_ASKED:
+        if column is None or column.kind.sorts:
+            continue
+        if (fault.key, fault.value) in covered or len(questions) == MOST_ASKED:
             continue
         covered.add((fault.key, fault.value))
         # Different numbers that a spreadsheet rounded to the same text have no common answer.
