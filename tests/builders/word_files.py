@@ -38,8 +38,10 @@ def field(*code, shown="1"):
     return begin + pieces + separate + runs(shown) + end
 
 
-def text_box(content):
-    shape = f"<v:shape><v:textbox><w:txbxContent>{content}</w:txbxContent></v:textbox></v:shape>"
+def text_box(content, style=""):
+    shape = (
+        f'<v:shape style="{style}"><v:textbox><w:txbxContent>{content}</w:txbxContent></v:textbox></v:shape>'
+    )
     return f"<w:r><w:pict>{shape}</w:pict></w:r>"
 
 

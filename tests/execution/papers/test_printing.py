@@ -149,6 +149,19 @@ def test_a_signed_application_changes_nothing_and_may_precede_approval(approved,
     assert "日期早于立项" not in staff.open().text
 
 
+def test_the_upload_says_when_the_code_cannot_go_where_it_was_asked_for(staff):
+    def upload(url, place):
+        body = word.build(word.paragraph("{{项目名称}}", xml=place))
+        staff.visits.presses("worker1", url, url, file=(BytesIO(body), "表.docx"))
+        return staff.visits.opens("worker1", url).text
+
+    small = word.text_box(word.paragraph("{{二维码}}"), "width:25mm;height:12mm")
+    assert "二维码将另印在空白处" in upload(TEMPLATE, small)
+    assert len(word.read_codes(staff.print("application"))) == 1
+    assert "data-code-fault" not in upload(TEMPLATE, word.runs("{{二维码}}"))
+    assert "data-code-fault" not in upload(TEMPLATE.replace("application", "cover"), small)
+
+
 def test_an_office_uses_its_own_template_and_returns_to_ours(staff):
     def upload(who, path, title, status=200):
         body = word.build(word.paragraph(title, "{{项目", "名称}}{{立项金额大写}}{{项目地点}}"))

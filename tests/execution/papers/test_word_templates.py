@@ -1,9 +1,7 @@
 """Admitting and filling a Word file."""
 
 import runpy
-from io import BytesIO
 
-import docx
 import pytest
 from lxml import etree
 
@@ -79,22 +77,6 @@ def test_unknown_and_broken_placeholders_are_listed_and_nothing_is_evaluated():
         "{{说明}",
     ]
     assert word.read_text(fill(body)) == "||{{说明}"
-
-
-def test_the_code_goes_into_the_headers_unless_it_has_a_place():
-    added, placed = (word.read_parts(fill(body)) for body in (TITLE, paragraph("{{二维码}}")))
-    assert [b"anchor" in xml for name, xml in added.items() if name.startswith("word/header")] == [True] * 3
-    assert "word/header1.xml" not in placed
-    assert b"<w:drawing" in placed["word/document.xml"]
-    assert b'lineRule="exact"' not in placed["word/document.xml"]
-
-
-def test_a_header_with_text_starts_below_the_code():
-    distances = [
-        docx.Document(BytesIO(fill(TITLE, header=text))).sections[0].header_distance.mm
-        for text in ("", "附件")
-    ]
-    assert distances[0] < 25 == round(distances[1])
 
 
 def test_links_and_fields_become_text_but_page_numbers_stay():

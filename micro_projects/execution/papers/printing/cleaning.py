@@ -19,7 +19,7 @@ MOST_BYTES = 2 * 2**20
 _MOST_UNPACKED = 12 * 2**20
 _MOST_PARTS = 200
 W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
-_RELATED = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}"
+RELATED = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}"
 _EXTENSION = "{http://schemas.openxmlformats.org/drawingml/2006/main}ext"
 _CONTENT_TYPES = "[Content_Types].xml"
 _KEPT_PARTS = re.compile(
@@ -127,9 +127,9 @@ def _clean_part(root: Any, kept_ids: set[str]) -> None:
     _flatten_fields(root)
     for element in list(root.iter()):
         for name, value in element.items():
-            if name.rpartition("}")[2] in ("src", "href", "althref") and not name.startswith(_RELATED):
+            if name.rpartition("}")[2] in ("src", "href", "althref") and not name.startswith(RELATED):
                 del element.attrib[name]  # an old-style drawing names its source directly
-            elif name.startswith(_RELATED) and value and value not in kept_ids:
+            elif name.startswith(RELATED) and value and value not in kept_ids:
                 require(_UNSEEN.fullmatch(etree.QName(element).localname), refusals.EMBEDS)
                 _remove_reference(element)
                 break

@@ -10,37 +10,27 @@ from collections.abc import Iterator, Mapping, Sequence
 from copy import deepcopy
 from io import BytesIO
 from itertools import count
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 from unicodedata import normalize
 
 from lxml import etree
 
-from micro_projects.execution.papers.printing import refusals
+from micro_projects.execution.papers.printing import code_placement, refusals
 from micro_projects.execution.papers.printing.cleaning import W
+from micro_projects.execution.papers.printing.measuring import DRAWING, EMU, VML, measure_room
 from micro_projects.kernel.refusal import require
 from micro_projects.tables.reproducible_output import pin_timestamps
 
 MOST_PLACEHOLDERS = 300
 MOST_REPEATED = 30
 _MOST_REPEATED_ELEMENTS = 3000
-_MM = 36_000
-"""In the unit of drawings. Pages and tables are measured in twips."""
-_TWIP = 635
 _PLACEHOLDER = re.compile(r"[{｛]{2}([^{}｛｝]{0,60})[}｝]{2}")  # zh only
 _BROKEN = re.compile(r"[{｛]{2}[^{｛]{0,12}|[^}｝]{0,12}[}｝]{2}")  # zh only
 _NAME = re.compile(r"(\D*?)([1-9][0-9]?)?(?:\.(.+))?")
 """A value or list, the number of one of its rows, and a column."""
 _NOT_XML = re.compile("[\x00-\x08\x0b-\x1f\ufffe\uffff]")
-_DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing}"
 _W14 = "{http://schemas.microsoft.com/office/word/2010/wordml}"
-_VML = "{urn:schemas-microsoft-com:vml}"
 _OFFICE = "{urn:schemas-microsoft-com:office:office}"
-_ANCHOR = (
-    f'<anchor xmlns="{_DRAWING[1:-1]}" distT="0" distB="0" distL="0" distR="0" simplePos="0" '
-    'relativeHeight="251659264" behindDoc="0" locked="0" layoutInCell="0" allowOverlap="1"><simplePos x="0" y="0"/>'
-    '<positionH relativeFrom="margin"><align>right</align></positionH>'
-    f'<positionV relativeFrom="page"><posOffset>{4 * _MM}</posOffset></positionV></anchor>'
-)
 
 
 class Picture(NamedTuple):
@@ -64,13 +54,15 @@ Values = Mapping[str, str | Picture | Rows]
 class Template:
     """A file that `cleaning.clean` admitted, or one of ours. It is filled once."""
 
+    code_fault: Literal["", "moved", "no_room"] = ""
+    """Once filled: whether the code was added because its placeholder would not show it, or displaced anything."""
+
     def __init__(self, body: bytes) -> None:
         from docx import Document
         from docx.parts.hdrftr import FooterPart, HeaderPart
 
         self._document: Any = Document(BytesIO(body))
-        self._sections = list(self._document.sections)
-        require(0 < len(self._sections) <= 20, refusals.NOT_WORD)
+        require(0 < len(self._document.sections) <= 20, refusals.NOT_WORD)
         parts = self._document.part.package.iter_parts()
         self._stories = [
             self._document.part,
@@ -81,7 +73,7 @@ class Template:
         self._names = [name for text in self._slots for name in _list_names(text)]
         require(self._names, refusals.NO_PLACEHOLDER)
         require(len(self._names) + len(self._broken) <= MOST_PLACEHOLDERS, refusals.TOO_BIG)
-        taken = {one.get("id") for part in self._stories for one in part.element.iter(_DRAWING + "docPr")}
+        taken = {one.get("id") for part in self._stories for one in part.element.iter(DRAWING + "docPr")}
         self._drawing_ids = (number for number in count(100_000) if str(number) not in taken)
 
     def list_unknown(self, values: Values) -> list[str]:
@@ -89,17 +81,22 @@ class Template:
         return list(dict.fromkeys([*(n for n in self._names if _look_up(values, n) is None), *self._broken]))
 
     def fill(self, values: Values, code: Picture | None) -> bytes:
-        """Return the filled file. Unless a placeholder shows the picture `code`, it is put on top of every page."""
+        """Return the filled file. Unless a placeholder shows the picture `code`, it is put where there is room."""
         row_numbers = self._repeat_rows(values)
+        drawn_codes = []
         for text, part in self._slots.items():
             pieces: list[str | Picture] = []
             for index, piece in enumerate(_PLACEHOLDER.split(text.text)):
                 pieces += (
                     (_look_up(values, _fold(piece), row_numbers.get(text)) or ()) if index % 2 else [piece]
                 )
-            self._replace(text, part, pieces)
-        if code and not any(_look_up(values, name) == [code] for name in self._names):
-            self._add_to_headers(code)
+            drawn_codes += self._replace(text, part, pieces, code)
+        if code and not code_placement.is_any_seen(self._document, drawn_codes):
+            has_placeholder = any(_look_up(values, name) == [code] for name in self._names)
+            has_room = code_placement.add_code(
+                self._document, lambda part, size: self._draw(part, Picture(code.body, size, size))
+            )
+            self.code_fault = "no_room" if not has_room else "moved" if has_placeholder else ""
         output = BytesIO()
         self._document.save(output)
         return pin_timestamps(output)
@@ -137,11 +134,22 @@ class Template:
                     self._slots[text], numbers[text] = part, number
         return numbers
 
-    def _replace(self, text: Any, part: Any, pieces: Sequence[str | Picture]) -> None:
-        """Put the pieces into the run that holds `text`, so that they take its formatting."""
+    def _replace(
+        self, text: Any, part: Any, pieces: Sequence[str | Picture], code: Picture | None
+    ) -> list[Any]:
+        """Put the pieces into the run that holds `text`, so that they take its formatting. Return the codes drawn."""
+        drawn_codes = []
         for piece in pieces:
             if isinstance(piece, Picture):
-                text.addprevious(self._draw(part, _fit_to_cell(piece, text)))
+                room, least = measure_room(text), code_placement.SIZES[-1]
+                if piece == code and min(room) < least:
+                    continue
+                width, height = (max(side, least) for side in room)
+                drawing = self._draw(
+                    part, Picture(piece.body, min(piece.width, width), min(piece.height, height))
+                )
+                text.addprevious(drawing)
+                drawn_codes += [drawing] * (piece == code)
                 # Official documents often fix the line height, which would cut the picture to a strip.
                 next(text.iterancestors(W + "p")).get_or_add_pPr().get_or_add_spacing().attrib.update(
                     {W + "line": "240", W + "lineRule": "auto"}
@@ -156,45 +164,18 @@ class Template:
             for height in row.iterfind(f"{W}trPr/{W}trHeight[@{W}hRule='exact']"):
                 height.set(W + "hRule", "atLeast")  # or a long value would be cut off unnoticed
         text.getparent().remove(text)
+        return drawn_codes
 
     def _draw(self, part: Any, picture: Picture) -> Any:
         from docx.oxml import OxmlElement
         from docx.oxml.shape import CT_Inline
 
         link, image = part.get_or_add_image(BytesIO(picture.body))
-        scale = _MM * min(picture.width / image.px_width, picture.height / image.px_height)
-        size: list[Any] = [int(pixels * scale) for pixels in (image.px_width, image.px_height)]
+        scale = min(picture.width / image.px_width, picture.height / image.px_height) / EMU
+        size: list[Any] = [round(pixels * scale) for pixels in (image.px_width, image.px_height)]
         drawing = OxmlElement("w:drawing")
         drawing.append(CT_Inline.new_pic_inline(next(self._drawing_ids), link, image.filename, *size))
         return drawing
-
-    def _add_to_headers(self, code: Picture) -> None:
-        """Float the picture in the top margin, above any header."""
-        from docx.shared import Mm
-
-        below = Mm(4 + code.height)
-        has_content = any(
-            one.text or one.tag != W + "t"
-            for part in self._stories
-            if part.element.tag == W + "hdr"
-            for one in part.element.iter(W + "t", W + "drawing", W + "pict")
-        )
-        for index, section in enumerate(self._sections):
-            section.top_margin = max(section.top_margin or below, below)
-            if has_content:  # in older files, a header's text does not make way for a picture
-                section.header_distance = max(section.header_distance or below, below)
-            for header in (section.header, section.first_page_header, section.even_page_header):
-                if header.is_linked_to_previous and index:
-                    continue
-                if header.is_linked_to_previous:
-                    header.is_linked_to_previous = False
-                    header.paragraphs[0].style = None  # the Chinese header style draws a line
-                drawing = self._draw(header.part, code)
-                extent, *rest = inline = drawing[0]
-                anchor = etree.fromstring(_ANCHOR)
-                anchor.extend([extent, etree.Element(_DRAWING + "wrapNone"), *rest])
-                drawing.replace(inline, anchor)
-                (header.paragraphs or [header.add_paragraph()])[0].add_run().element.append(drawing)
 
 
 def _fold(name: str) -> str:
@@ -259,11 +240,11 @@ def _add_copy(row: Any, drawing_ids: Iterator[int]) -> Any:
     """Insert a copy after a table row, without what must be unique. A cell merged downwards goes on."""
     copy = deepcopy(row)
     # The copy's shapes use the types that the row itself defines.
-    etree.strip_elements(copy, W + "bookmarkStart", W + "bookmarkEnd", _VML + "shapetype")
+    etree.strip_elements(copy, W + "bookmarkStart", W + "bookmarkEnd", VML + "shapetype")
     etree.strip_attributes(copy, _W14 + "paraId", _W14 + "textId", _OFFICE + "spid")
-    for drawing in copy.iter(_DRAWING + "docPr"):
+    for drawing in copy.iter(DRAWING + "docPr"):
         drawing.set("id", str(next(drawing_ids)))
-    for shape in copy.iter(_VML + "*"):
+    for shape in copy.iter(VML + "*"):
         if "id" in shape.attrib:
             shape.set("id", f"shape{next(drawing_ids)}")
     for merge in copy.findall(f"{W}tc/{W}tcPr/{W}vMerge"):
@@ -271,15 +252,6 @@ def _add_copy(row: Any, drawing_ids: Iterator[int]) -> Any:
         etree.strip_elements(merge.getparent().getparent(), W + "r")
     row.addnext(copy)
     return copy
-
-
-def _fit_to_cell(picture: Picture, text: Any) -> Picture:
-    """Narrow a photograph to its table cell, though never below the size at which a code can be read."""
-    cell = next(text.iterancestors(W + "tc"), None)
-    width = None if cell is None else cell.find(f"{W}tcPr/{W}tcW[@{W}type='dxa']")
-    if width is None or not width.get(W + "w", "").isdecimal():
-        return picture
-    return picture._replace(width=min(picture.width, max(int(width.get(W + "w")[:6]) * _TWIP / _MM - 4, 21)))
 
 
 def _read_text(element: Any) -> str:

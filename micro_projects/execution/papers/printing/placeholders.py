@@ -12,6 +12,7 @@ from typing import Any
 
 import segno
 
+from micro_projects.execution.papers.printing.code_placement import SIZES
 from micro_projects.execution.papers.printing.filling import Picture, Rows, Template, Values
 from micro_projects.execution.papers.printing.refusals import NOT_WORD
 from micro_projects.kernel.money import Money
@@ -21,7 +22,6 @@ from micro_projects.web import formatting
 
 IN_CAPITALS = "大写"  # zh only
 PHOTO_MM = (76, 50)
-_CODE_MM = (21, 21)
 
 
 @cache
@@ -35,8 +35,8 @@ def fill(template: Template, known: Mapping[str, Any], code: str) -> bytes:
     return template.fill(_name_values(known, picture), picture)
 
 
-def fill_example(template: Template) -> bytes:
-    return fill(template, _build_example(), "EXAMPLE")
+def fill_example(template: Template, *, has_code: bool = True) -> bytes:
+    return fill(template, _build_example(), "EXAMPLE" if has_code else "")
 
 
 def check(body: bytes) -> None:
@@ -100,7 +100,7 @@ def _format(value: object) -> str | Picture:
 def _draw_code(text: str) -> Picture:
     output = BytesIO()
     segno.make_qr(text, error="q").save(output, kind="png", scale=12)
-    return Picture(output.getvalue(), *_CODE_MM)
+    return Picture(output.getvalue(), SIZES[0], SIZES[0])
 
 
 def _build_example() -> dict[str, Any]:

@@ -30,6 +30,8 @@ TEMPLATES = {
 }
 ONLY_UPLOADED = ("contract",)
 """We supply no legal text."""
+WITHOUT_CODE = ("cover",)
+"""It does not come back as one project's paper."""
 FORMS = {kind: name for kind, name in TEMPLATES.items() if kind in KINDS} | {
     "release": N_("退还质保金申请单")
 }

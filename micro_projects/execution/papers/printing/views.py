@@ -169,7 +169,7 @@ def download_form_template(place: str, kind: str, version: str) -> Response:
     path = _get_area(place).path
     body = queries.read_standard(kind) if version == "standard" else queries.read_template(path, kind)
     if version == "example":
-        example = placeholders.fill_example(Template(body))
+        example = placeholders.fill_example(Template(body), has_code=kind not in rules.WITHOUT_CODE)
         return send_word(example, f"{rules.TEMPLATES[kind]}-示例")  # zh only
     return send_word(body, f"{rules.TEMPLATES[kind]}-模板")  # zh only
 
@@ -198,7 +198,7 @@ def _find_draft(project: Project, kind: str) -> Paper | None:
 def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: Refused | None) -> str:
     used = queries.load_templates(area.path).get(kind)
     has_standard = kind not in rules.ONLY_UPLOADED
-    unknown, blocks = {}, []
+    unknown, blocks, code_fault = {}, [], ""
     if used or has_standard:
         template, names = (
             Template(used.body if used else queries.read_standard(kind)),
@@ -207,8 +207,8 @@ def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: R
         unknown = {
             name: get_close_matches(name, names, 1, 0.5) for name in placeholders.list_unknown(template)
         }
-        placeholders.fill_example(template)
-        blocks = template.read_body()
+        placeholders.fill_example(template, has_code=kind not in rules.WITHOUT_CODE)
+        blocks, code_fault = template.read_body(), template.code_fault
     above = place_queries.by_id(area.parent_id) if area.parent_id else None
     return render_template(
         "execution/papers/printing/template.html",
@@ -223,6 +223,7 @@ def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: R
         owner=used and place_queries.by_id(used.place_id),
         unknown=unknown,
         blocks=blocks,
+        code_fault=code_fault,
         has_standard=has_standard,
         catalogue=placeholders.load_catalogue(),
         IN_CAPITALS=placeholders.IN_CAPITALS,
