@@ -236,7 +236,14 @@ class ListReader:
         ]
         questions = self._list_open_questions()
         return ParsedList(
-            rows, [*self.notes, *notes], self._faults, written, unread, layouts, questions, self._doubtful
+            rows,
+            [*self.notes, *notes],
+            self._faults,
+            written,
+            unread,
+            layouts,
+            questions=questions,
+            doubtful=self._doubtful,
         )
 
     def _settle_door(self, household: Household) -> list[Household]:
