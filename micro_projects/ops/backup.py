@@ -401,10 +401,8 @@ def _choose_intact_copy(engine: Engine, token: str, name: str, new: bytes, old: 
 def _should_replace_copy(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
     """Replace `old` if it fails the recorded hash, and `new` matches that hash or extends `old`."""
     with engine.connect() as connection:
-        expected_hash = connection.scalar(select(File.sha256).where(File.token == token))
-    return expected_hash != sha256(old).digest() and (
-        expected_hash == sha256(new).digest() or new.startswith(old)
-    )
+        hashes = {part.sha256 for part in queries.read_recorded_files(connection, File.token == token)}
+    return sha256(old).digest() not in hashes and (sha256(new).digest() in hashes or new.startswith(old))
 
 
 def _restore_files(backup_file: Path, engine: Engine) -> None:

@@ -3,6 +3,7 @@
 import random
 from io import BytesIO
 
+import pypdfium2
 import segno
 from PIL import Image, ImageDraw, ImageFilter
 
@@ -59,4 +60,18 @@ def photograph(page, turn=0, image_format="JPEG", seed=0):
 def scan_to_pdf(*pages):
     saved = BytesIO()
     pages[0].save(saved, "PDF", save_all=True, append_images=pages[1:], resolution=pages[0].width / 8.27)
+    return saved.getvalue()
+
+
+def join_pdfs(*pdfs):
+    joined, saved = pypdfium2.PdfDocument.new(), BytesIO()
+    for pdf in pdfs:
+        joined.import_pages(pypdfium2.PdfDocument(pdf))
+    joined.save(saved)
+    return saved.getvalue()
+
+
+def scan_to_tiff(*pages, **options):
+    saved = BytesIO()
+    pages[0].save(saved, "TIFF", save_all=True, append_images=pages[1:], **options)
     return saved.getvalue()

@@ -48,6 +48,7 @@ def attach_file(
         media=prepared.media,
         size=prepared.size,
         sha256=prepared.sha256,
+        pdf_sha256=prepared.pdf_sha256,
         width=prepared.width,
         height=prepared.height,
         perceptual_hash=prepared.perceptual_hash,

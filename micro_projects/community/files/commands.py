@@ -31,7 +31,8 @@ def copy(source: str, target: str) -> None:
     totals = storage_copy.copy(source_store, target_store)
     click.echo(f"{totals.files} files in {totals.parts} parts, {totals.size} bytes: copied and verified")
     storage_copy.verify_recorded_files(recorded, target_store)
-    click.echo(f"{len(recorded)} of them are recorded in the database, and match their upload hashes")
+    count = len({file.token for file in recorded})
+    click.echo(f"{count} of them are recorded in the database, and match their upload hashes")
 
 
 COMMANDS = (files,)

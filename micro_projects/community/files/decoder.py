@@ -28,7 +28,7 @@ from importlib import import_module
 from io import BytesIO
 from typing import IO, Any
 
-from PIL import ExifTags, Image, ImageOps
+from PIL import ExifTags, Image, ImageOps, ImageSequence
 
 JPEG_QUALITY = 82
 HASH_SIDE = 32
@@ -41,15 +41,23 @@ PLUGINS = {
     "WEBP": ("WebPImagePlugin", "TiffImagePlugin"),
     "AVIF": ("AvifImagePlugin", "TiffImagePlugin"),
     "HEIF": ("TiffImagePlugin",),
+    "TIFF": ("TiffImagePlugin",),
 }
 """What Pillow would import halfway through an image, when files can no longer be opened. EXIF is in TIFF format."""
 BASE_BYTES = 50 * 1024**2
 """What a script takes before it reads its file."""
-BYTES_PER_PIXEL = {"JPEG": 11, "PNG": 14, "WEBP": 19, "AVIF": 14, "HEIF": 11}
+BYTES_PER_PIXEL = {"JPEG": 11, "PNG": 14, "WEBP": 19, "AVIF": 14, "HEIF": 11, "TIFF": 14}
 """The most that a decoded pixel takes, with the copies for turning, scaling and finding codes."""
+TALL = 2.5
+"""A page that is this many times as high as wide, such as a chat, is illegible if it is scaled to fit a sheet."""
+_TALLEST = 10
+"""A tall page of a PDF is drawn at most this many sheets high."""
+_REDUCED_COPY = 1
+_TIFF_PIXELS = 2340
+"""A finer scan is reduced by a whole factor, to no less than this on its shorter side."""
 
 _share_bytes: int | None = None
-_Loader = Callable[[str], None]
+_Loader = Callable[[dict[str, Any]], None]
 _Decoder = Callable[[IO[bytes], dict[str, Any]], tuple[dict[str, Any], list[bytes]]]
 
 _JPEG_MARKER = re.compile(rb"\xff[^\x00\xd0-\xd7\xff]")
@@ -104,13 +112,38 @@ def claim_memory(size: int) -> None:
         os._exit(0)
 
 
-def render_pdf_page(page: Any, side: int, *, grayscale: bool = False) -> Image.Image:
-    """Return a PDF's page with `side` pixels on its longer side. PDFium unpacks its pictures at their full size."""
+def open_pdf(body: bytes) -> Any:
+    import pypdfium2
+
+    document = pypdfium2.PdfDocument(body)
+    document.init_forms()  # which gives filled fields their appearance
+    return document
+
+
+def load_pdf_page(document: Any, number: int) -> Any:
+    """Return a page with its seals, fields and notes made part of it. PDFium skips the fields of a merged PDF."""
     from pypdfium2 import raw
 
+    page = document[number]
+    if not raw.FPDFPage_GetAnnotCount(page):
+        return page
+    render_pdf_page(page, 8)  # which gives notes their appearance
+    raw.FPDFPage_Flatten(page, raw.FLAT_NORMALDISPLAY)
+    page.close()
+    return document[number]
+
+
+def render_pdf_page(page: Any, side: int, *, grayscale: bool = False) -> Image.Image:
+    """Return a PDF's page with `side` pixels on its longer side, or more if it is `TALL`."""
+    from pypdfium2 import raw
+
+    page_width, page_height = page.get_size()
+    scale = side / max(page_width, min(page_height, TALL * page_width), page_height / _TALLEST)
+    pixels = max(side**2, round(page_width * page_height * scale**2))
+    # PDFium unpacks pictures at their full size.
     sizes = (image.get_px_size() for image in page.get_objects(filter=[raw.FPDF_PAGEOBJ_IMAGE]))
-    claim_memory(BYTES_PER_PIXEL["JPEG"] * side**2 + 4 * sum(width * height for width, height in sizes))
-    picture: Image.Image = page.render(scale=side / max(page.get_size()), grayscale=grayscale).to_pil()
+    claim_memory(BYTES_PER_PIXEL["JPEG"] * pixels + 4 * sum(width * height for width, height in sizes))
+    picture: Image.Image = page.render(scale=scale, grayscale=grayscale).to_pil()
     return picture
 
 
@@ -163,6 +196,8 @@ def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any]
 
 def open_upright(stream: IO[bytes], job: dict[str, Any]) -> tuple[Image.Image, dict[str, Any]]:
     """Return the image as RGB, turned as its camera was held, with its EXIF values."""
+    if job["format"] == "TIFF":
+        return _flatten_on_white(load_frame(stream, list_frames(stream)[0], job["max_pixels"])), {}
     with Image.open(stream, formats=(job["format"],)) as image:
         if image.width * image.height > job["max_pixels"]:
             raise Image.DecompressionBombError
@@ -170,6 +205,35 @@ def open_upright(stream: IO[bytes], job: dict[str, Any]) -> tuple[Image.Image, d
     picture = load_picture(stream, job["format"], max(job["widths"]))
     _turn_upright(picture)
     return _flatten_on_white(picture), exif
+
+
+def list_frames(stream: IO[bytes]) -> list[int]:
+    """Return the frames of a TIFF that are pages, not thumbnails."""
+    image = Image.open(stream, formats=("TIFF",))
+    frames = enumerate(ImageSequence.Iterator(image))
+    return [
+        number
+        for number, frame in frames
+        if not frame.getexif().get(ExifTags.Base.NewSubfileType, 0) & _REDUCED_COPY
+    ]
+
+
+def load_frame(stream: IO[bytes], number: int, max_pixels: int) -> Image.Image:
+    """Return a TIFF's page, upright and with square pixels: a fax has half as many down as across."""
+    image = Image.open(stream, formats=("TIFF",))
+    image.seek(number)
+    across, down = (float(dots) for dots in image.info.get("dpi") or image.info.get("resolution") or (1, 1))
+    stretch = across / down if down and 1 / 4 <= across / down <= 4 else 1
+    if image.getexif().get(ExifTags.Base.Orientation) in (5, 6, 7, 8):  # Pillow turns it while loading
+        stretch = 1 / stretch
+    size = round(image.width / min(stretch, 1)), round(image.height * max(stretch, 1))
+    if math.prod(size) > max_pixels:
+        raise Image.DecompressionBombError
+    claim_memory((4 if image.mode == "1" else BYTES_PER_PIXEL["TIFF"]) * math.prod(size))
+    image.load()
+    picture = image.convert("L") if image.mode == "1" else _flatten_on_white(image)
+    factor = max(1, min(size) // _TIFF_PIXELS)
+    return picture.resize((size[0] // factor, size[1] // factor), Image.Resampling.BOX)
 
 
 def encode_picture(
@@ -286,8 +350,12 @@ def _turn_upright(image: Image.Image) -> None:
 
 
 def _flatten_on_white(image: Image.Image) -> Image.Image:
-    if image.mode == "I;16":  # 16-bit greyscale from scanners would be clipped to white
-        image = image.point(lambda shade: shade / 256).convert("L")
+    if image.mode in ("I;16", "I;16B"):  # 16-bit greyscale from scanners would be clipped to white
+        image = (
+            (image if image.mode == "I;16" else image.convert("I"))
+            .point(lambda shade: shade / 256)
+            .convert("L")
+        )
     if image.mode in ("RGBA", "LA", "PA") or "transparency" in image.info:
         layer = image if image.mode == "RGBA" else image.convert("RGBA")
         white = Image.new("RGB", layer.size, "white")
@@ -306,7 +374,7 @@ def _encode_jpeg(picture: Image.Image) -> bytes:
 def _run_job(job: dict[str, Any], load: _Loader, decode: _Decoder) -> tuple[dict[str, Any], list[bytes]]:
     """Load the libraries, enter the sandbox and decode stdin; return the JSON header and the JPEG files."""
     warnings.simplefilter("ignore")
-    load(job["format"])
+    load(job)
     confine_process(job["cpu_seconds"], job["memory_bytes"], job["share_bytes"])
     try:
         return decode(BytesIO(sys.stdin.buffer.read()), job)
@@ -321,7 +389,7 @@ def _run_job(job: dict[str, Any], load: _Loader, decode: _Decoder) -> tuple[dict
 
 
 def main() -> None:
-    answer_job(load_plugins, decode_image)
+    answer_job(lambda job: load_plugins(job["format"]), decode_image)
 
 
 def answer_job(load: _Loader, decode: _Decoder) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from collections import defaultdict
 from collections.abc import Iterator
 
 from micro_projects.community.files import queries, storage
@@ -17,7 +18,9 @@ def check_files_exist() -> Iterator[Finding]:
         return
     recorded = queries.list_recorded_files()
     stored = storage.store().list_all_parts()
-    missing = {file.token: file.list_missing(stored.get(file.token, ())) for file in recorded}
+    missing: dict[str, list[str]] = defaultdict(list)
+    for file in recorded:
+        missing[file.token] += file.list_missing(stored.get(file.token, ()))
     for token in sorted(_exclude_destroyed({token for token, names in missing.items() if names})):
         if not stored.get(token):
             yield Finding("files", f"the file {token} is recorded in the database, but missing from storage")

@@ -43,6 +43,8 @@ class File(Base):
     """Size in bytes of the document, or of the photo's largest rendition."""
     sha256: Mapped[bytes] = mapped_column(index=True)
     """Hash of the document, or of the photo's largest rendition."""
+    pdf_sha256: Mapped[bytes | None]
+    """For a page of a scanner's PDF, the hash of that page as a PDF of its own, which is the part ``document``."""
     width: Mapped[int | None]
     """Pixel width of the largest rendition; None for documents."""
     height: Mapped[int | None]

@@ -1,4 +1,4 @@
-"""Turn a pile of photographs and scanners' PDFs into pages with their QR codes, using `page_decoder.py`."""
+"""Turn a pile of photographs and scanners' PDFs and TIFFs into pages with their QR codes, using `page_decoder.py`."""
 
 from __future__ import annotations
 
@@ -10,13 +10,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from micro_projects.community.files import decoder_sandbox, rules
+from micro_projects.community.files.rules import MOST_PAGES, TOO_MANY_PAGES
 from micro_projects.kernel.memory_budget import BUSY
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
-MOST_PAGES = 60
-TOO_MANY_PAGES = Refusal(
-    "too_many_pages", N_("一次最多上传%(most)d页，本次未保存。"), N_("请分几次扫描或上传。"), 413
-)
 _UNREADABLE_PDF = Refusal(
     "unreadable_pdf",
     N_("无法打开该 PDF：文件不完整，或设有密码。"),
@@ -24,10 +21,12 @@ _UNREADABLE_PDF = Refusal(
     422,
 )
 _DECODER = Path(__file__).with_name("page_decoder.py")
-_LIBRARIES = ("PIL", "pillow_heif", "pypdfium2", "zxingcpp", "micro_projects")
+_LIBRARIES = ("PIL", "pillow_heif", "pypdfium2", "pypdf", "pylopdf_fonts_zh_cn", "zxingcpp", "micro_projects")
 _PAGES_PER_PROCESS = 5
 """Keeps each process far below its limit of CPU time."""
 _SIDE_BY_SIDE = 2
+_MOST_PDF_BYTES = 8 * 1024**2
+"""Of one page. A process's pages must fit into its answer."""
 
 
 class Page(NamedTuple):
@@ -35,10 +34,13 @@ class Page(NamedTuple):
 
     photo: decoder_sandbox.DecodedPhoto
     has_code: bool
+    """Also if the code is recognised as a form's, but cannot be read."""
     code: str
     """Empty if it shows none, or several."""
     other_codes: Sequence[str] = ()
     """The texts of its other QR codes, such as an invoice's."""
+    pdf: bytes = b""
+    """A PDF of this page alone, if it came in one and could be cut out."""
 
 
 def decode_pile(bodies: Sequence[bytes], pattern: str) -> list[list[Page] | Refused]:
@@ -95,16 +97,21 @@ def _plan_jobs(body: bytes, job: dict[str, Any]) -> list[dict[str, Any]]:
     require(body, rules.EMPTY)
     require(len(body) <= rules.MAX_PHOTO_BYTES, rules.TOO_BIG)
     if image_format := rules.detect_image_format(body):
-        return [job | {"format": image_format, "max_pixels": rules.MOST_PIXELS[image_format], "pages": [0]}]
-    if rules.kind_of(body) != "pdf":
+        job = job | {"format": image_format, "max_pixels": rules.MOST_PIXELS[image_format]}
+        if image_format != "TIFF":
+            return [job | {"pages": [0]}]
+    elif rules.kind_of(body) == "pdf":
+        job = job | {"format": "PDF", "most_pdf_bytes": _MOST_PDF_BYTES}
+    else:
         return []
-    job = job | {"format": "PDF"}
     survey, _files = _run(body, job | {"most_pages": MOST_PAGES})
-    count = survey.get("count")
-    if not isinstance(count, int):
-        raise decoder_sandbox.report_failure("no count of pages")
-    require(count <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
-    numbers = list(range(count if survey.get("is_pile") else 0))
+    try:
+        require(survey["count"] <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
+        numbers = list(map(int, survey["pages"]))
+        job["font_sharers"] = list(map(int, survey.get("font_sharers", ())))
+    except (KeyError, TypeError, ValueError) as error:
+        raise decoder_sandbox.report_failure(repr(error)) from error
+    require(numbers or not image_format, rules.NOT_A_PHOTO)
     return [job | {"pages": numbers[n : n + _PAGES_PER_PROCESS]} for n in numbers[::_PAGES_PER_PROCESS]]
 
 
@@ -116,8 +123,9 @@ def _decode(body: bytes, job: dict[str, Any]) -> list[Page]:
             end = start + sum(header["lengths"])
             code = header["code"] if re.fullmatch(job["pattern"], header["code"]) else ""
             photo = decoder_sandbox.parse_photo(header, files[start:end])
-            pages.append(Page(photo, header["has_code"], code, list(map(str, header["other_codes"]))))
-            start = end
+            start = end + header["pdf_length"]
+            others = list(map(str, header["other_codes"]))
+            pages.append(Page(photo, header["has_code"], code, others, files[end:start]))
     except (KeyError, TypeError, ValueError) as error:
         raise decoder_sandbox.report_failure(repr(error)) from error
     return pages

@@ -6,11 +6,10 @@ from base64 import b64encode
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, func, null, select
-from sqlalchemy.orm import load_only
+from sqlalchemy import ColumnElement, Connection, Select, func, inspect, null, select
 
 from micro_projects.community.files import hookspecs, rules, storage
-from micro_projects.community.files.models import File
+from micro_projects.community.files.models import PHOTO, File
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.places.models import Place
@@ -135,7 +134,7 @@ def part_name(row: File, width: int | None = None) -> str:
 
 
 class RecordedFile(NamedTuple):
-    """A file's token, the name of its hashed part, and the hash recorded at upload."""
+    """A file's token, the name of a hashed part, and the hash recorded at upload."""
 
     token: str
     part: str
@@ -150,14 +149,25 @@ class RecordedFile(NamedTuple):
 def is_intact(row: File) -> bool:
     """Return whether the storage has all parts of a file. Do not call it inside a write transaction."""
     stored = storage.store().parts(row.token)
-    return not RecordedFile(row.token, part_name(row), row.sha256).list_missing(stored)
+    recorded = _list_hashed_parts(row.token, row.media, row.sha256, row.pdf_sha256)
+    return not any(part.list_missing(stored) for part in recorded)
 
 
 def list_recorded_files() -> list[RecordedFile]:
-    """Skip destroyed uploads, and read only columns that old schemas have, for pre-upgrade backups."""
-    query = select(File).options(load_only(File.token, File.media, File.sha256))
-    rows = db.session.scalars(query.where(_EXPECTED))
-    return [RecordedFile(row.token, part_name(row), row.sha256) for row in rows]
+    """Skip destroyed uploads. A scanned page that has its own PDF is listed twice."""
+    return read_recorded_files(db.session.connection(), _EXPECTED)
+
+
+def read_recorded_files(connection: Connection, condition: ColumnElement[bool]) -> list[RecordedFile]:
+    """Read only the columns that the schema has, for pre-upgrade backups."""
+    has_pdfs = any(column["name"] == "pdf_sha256" for column in inspect(connection).get_columns("file"))
+    query = select(File.token, File.media, File.sha256, File.pdf_sha256 if has_pdfs else null())
+    return [part for row in connection.execute(query.where(condition)) for part in _list_hashed_parts(*row)]
+
+
+def _list_hashed_parts(token: str, media: str, sha256: bytes, pdf_sha256: bytes | None) -> list[RecordedFile]:
+    main = RecordedFile(token, str(rules.WIDTHS[-1]) if media == PHOTO else "document", sha256)
+    return [main, RecordedFile(token, "document", pdf_sha256)] if pdf_sha256 else [main]
 
 
 def find_orphaned_tokens() -> set[str]:

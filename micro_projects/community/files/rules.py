@@ -15,8 +15,10 @@ MOST_PIXELS = {
     "WEBP": 25_000_000,
     "HEIF": 66_000_000,
     "AVIF": 52_000_000,
+    "TIFF": 40_000_000,
 }
 """Pixel limits by format. Phones reach 200 million; only JPEG can be decoded at a reduced scale."""
+MOST_PAGES = 60
 WIDTHS = (480, 960, 1920)
 ALT_CHARACTERS = 200
 WITHHELD_ALT = "（已遮盖）"  # zh only
@@ -50,8 +52,17 @@ TOO_MANY_PIXELS = Refusal(
 NOT_A_PHOTO = Refusal(
     "not_a_photo",
     N_("无法打开该照片：文件格式有误或内容不完整。"),
-    N_("请上传 JPEG、PNG、WebP、HEIC 或 AVIF 格式的照片，或用手机重新拍摄后上传。"),
+    N_("请上传 JPEG、PNG、WebP、HEIC、AVIF 或 TIFF 格式的照片，或用手机重新拍摄后上传。"),
     422,
+)
+SEVERAL_PAGES = Refusal(
+    "several_pages",
+    N_("该 TIFF 文件有多页，此处只能上传一张照片。"),
+    N_("请将需要的一页另存为图片后上传。"),
+    422,
+)
+TOO_MANY_PAGES = Refusal(
+    "too_many_pages", N_("一次最多上传%(most)d页，本次未保存。"), N_("请分几次扫描或上传。"), 413
 )
 DECODER_FAILED = Refusal(
     "decoder_failed",
@@ -93,9 +104,19 @@ NO_FILE = Refusal("no_file", N_("文件不存在或未公开。"), N_("请从文
 WITHHELD = Refusal("file_withheld", N_("该文件已依法遮盖。"), N_("遮盖理由和申诉方式，请查看遮盖记录。"), 410)
 
 _HEIC_BRANDS = (b"heic", b"heix", b"heim", b"heis", b"hevc", b"hevx", b"mif1", b"msf1")
+_PDF_HEADER = re.compile(rb"%PDF-\d\.\d")
+_CONTAINER = re.compile(rb"PK|Rar!|7z|\xd0\xcf\x11\xe0|(\xef\xbb\xbf)?\s*<")
+"""Archives, old Office files and markup, which may hold a PDF without being one."""
 _PDF_PROGRAM = re.compile(rb"/JavaScript\b(?!\s*<<\s*(?:/Names\s*\[\s*\]\s*)?>>)|/Launch\b|/RichMedia")
 _PDF_ATTACHMENT = re.compile(rb"/EmbeddedFile\b|/EF\s*<<\s*/|/EmbeddedFiles\s*<<\s*/Names\s*\[\s*[(<]")
 """Many programs write empty lists of scripts and attachments, which are harmless."""
+
+
+def trim_pdf(body: bytes) -> bytes:
+    """Drop what mail and web servers put before a PDF, such as a byte order mark. Readers allow 1,024 bytes of it."""
+    header = _PDF_HEADER.search(body, 0, 1024 + len("%PDF-1.7"))
+    is_other_file = _CONTAINER.match(body) or detect_image_format(body)
+    return body[header.start() :] if header and not is_other_file else body
 
 
 def kind_of(head: bytes) -> str:
@@ -111,6 +132,8 @@ def detect_image_format(head: bytes) -> str:
         return "JPEG"
     if head.startswith(b"\x89PNG\r\n\x1a\n"):
         return "PNG"
+    if head[:4] in (b"II*\0", b"MM\0*", b"II+\0", b"MM\0+"):
+        return "TIFF"
     if head[:4] == b"RIFF" and head[8:12] == b"WEBP":
         return "WEBP"
     if head[4:8] == b"ftyp" and re.search(b"avi[fs]", head[8 : min(int.from_bytes(head[:4]), 256)]):

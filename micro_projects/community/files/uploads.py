@@ -2,7 +2,7 @@
 transactions.
 
 A photo is decoded in a separate process and re-encoded in three widths, so no original bytes, EXIF or hidden
-payload is stored. A document is stored unchanged and only served as a download.
+payload is stored. A document is stored unchanged and only served as a download, like the PDF of a scanned page.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 from io import BytesIO
+from pathlib import Path
 from typing import IO, Any
 from zipfile import BadZipFile, ZipFile
 
@@ -20,6 +21,8 @@ from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, Fil
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.web.preview import PreviewRequired
 from micro_projects.web.transactions import may_be_written
+
+_TIFF_BINDER = Path(__file__).with_name("tiff_binder.py")
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,15 +45,38 @@ class StoredUpload:
     invoice_reading: str | None = None
     sheet_code: str = ""
     """The QR code of the printed form that it shows."""
+    pdf_sha256: bytes | None = None
 
     def known(self) -> dict[str, str | int | None]:
         """Serialise the upload's details for a form to carry to its next submission."""
-        return {**asdict(self), "sha256": self.sha256.hex()}
+        return {
+            **asdict(self),
+            "sha256": self.sha256.hex(),
+            "pdf_sha256": self.pdf_sha256.hex() if self.pdf_sha256 else None,
+        }
 
     @classmethod
     def again(cls, known: Mapping[str, Any]) -> StoredUpload:
         """Rebuild an upload from a resubmitted form, marking it as left by an earlier submission."""
-        return cls(**{**known, "sha256": bytes.fromhex(known["sha256"]), "came_back": True})
+        hashes = {name: bytes.fromhex(known[name]) for name in ("sha256", "pdf_sha256") if known.get(name)}
+        return cls(**{**known, **hashes, "came_back": True})
+
+
+def read_upload(stream: IO[bytes]) -> bytes:
+    """Return an upload that is to be one file: a PDF from its header on, and a TIFF of several pages as a PDF."""
+    body = stream.read(rules.MAX_PHOTO_BYTES + 1)
+    require(len(body) <= rules.MAX_PHOTO_BYTES, rules.TOO_BIG)
+    if rules.detect_image_format(body) != "TIFF":
+        return rules.trim_pdf(body)
+    job = {
+        "max_pixels": rules.MOST_PIXELS["TIFF"],
+        "most_pages": rules.MOST_PAGES,
+        "most_bytes": rules.MOST_BYTES,
+    }
+    answer, pdf = decoder_sandbox.run_decoder(_TIFF_BINDER, job, body, ("PIL", "pypdf", "micro_projects"))
+    require(answer.get("count") in range(rules.MOST_PAGES + 1), rules.TOO_MANY_PAGES, most=rules.MOST_PAGES)
+    require(len(pdf) <= rules.MOST_BYTES, rules.TOO_BIG)
+    return pdf or body
 
 
 def prepare(stream: IO[bytes]) -> StoredUpload:
@@ -64,7 +90,7 @@ def prepare(stream: IO[bytes]) -> StoredUpload:
 
 def prepare_with_exif(stream: IO[bytes]) -> tuple[StoredUpload, exif.ExifData]:
     """Validate and store a photo or PDF; return it with the photo's capture time and position."""
-    body = stream.read(rules.MAX_PHOTO_BYTES + 1)
+    body = read_upload(stream)
     require(body, rules.EMPTY)
     require(rules.is_within_size_limit(body), rules.TOO_BIG)
     kind = rules.kind_of(body[:16])
@@ -76,15 +102,20 @@ def prepare_with_exif(stream: IO[bytes]) -> tuple[StoredUpload, exif.ExifData]:
     return store_photo(photo), exif.parse_tags(photo.exif)
 
 
-def store_photo(photo: decoder_sandbox.DecodedPhoto) -> StoredUpload:
+def store_photo(photo: decoder_sandbox.DecodedPhoto, pdf: bytes = b"") -> StoredUpload:
+    """The `pdf` of a scanned page shares the picture's token, so that it shares its readers and its fate."""
     largest = photo.files[str(rules.WIDTHS[-1])]
-    stored = _store_upload(PHOTO, photo.files, largest, photo.width, photo.height)
-    return replace(stored, perceptual_hash=photo.perceptual_hash)
+    parts = photo.files | ({"document": pdf} if pdf else {})
+    stored = _store_upload(PHOTO, parts, largest, photo.width, photo.height)
+    pdf_sha256 = hashlib.sha256(pdf).digest() if pdf else None
+    return replace(stored, perceptual_hash=photo.perceptual_hash, pdf_sha256=pdf_sha256)
 
 
 def prepare_photo(stream: IO[bytes]) -> StoredUpload:
     _require_file_kind(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
-    return prepare(stream)
+    body = read_upload(stream)
+    require(rules.kind_of(body) != "pdf", rules.SEVERAL_PAGES)
+    return prepare(BytesIO(body))
 
 
 def prepare_document(stream: IO[bytes]) -> StoredUpload:
@@ -148,7 +179,7 @@ def discard_on_failure(*prepared: StoredUpload | None) -> Iterator[None]:
 
 def _require_file_kind(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
     """Raise `Refused` unless the upload's detected type is one of `kinds`; rewinds the stream."""
-    head = stream.read(16)
+    head = rules.trim_pdf(stream.read(2048))
     stream.seek(0)
     require(head, rules.EMPTY)
     require(rules.kind_of(head) in kinds, refusal)

@@ -7,7 +7,7 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files import hookspecs, queries, rules, storage
 from micro_projects.community.files.blueprint import bp
-from micro_projects.community.files.models import File
+from micro_projects.community.files.models import DOCUMENT, SUFFIXES, File
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none
@@ -33,16 +33,20 @@ def photo(token: str, width: int) -> ResponseReturnValue:
 @bp.get("/files/<token>/document")
 @allow("files.read")
 def document(token: str) -> ResponseReturnValue:
-    """Serve a document as a download, never inline."""
+    """Serve a document, or a scanned page's own PDF, as a download, never inline."""
     row = queries.openable(token, get_actor_or_none())
-    require(not row.is_photo, rules.NO_FILE)
-    return build_file_response(row)
+    require(not row.is_photo or row.pdf_sha256, rules.NO_FILE)
+    return _build_part_response(row, "document")
 
 
 def build_file_response(row: File, width: int | None = None, *, on_record: bool = False) -> Response:
+    return _build_part_response(row, queries.part_name(row, width), on_record=on_record)
+
+
+def _build_part_response(row: File, part: str, *, on_record: bool = False) -> Response:
     """The response is sandboxed. A redacted file is served only if access is audited (`on_record`)."""
     require(on_record or not _is_sealed_for_viewer(row), rules.WITHHELD)
-    response = _send_unless_cached(row, queries.part_name(row, width))
+    response = _send_unless_cached(row, part)
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"
     response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
@@ -66,7 +70,9 @@ def _send_unless_cached(row: File, part: str) -> Response:
         body = storage.sendable(row.token, part)
     except FileNotFoundError as error:
         raise Refused(rules.NO_FILE) from error
-    name = f"{'photo' if row.is_photo else 'document'}.{row.suffix}"
+    is_document = part == "document"
+    media = DOCUMENT if is_document and row.is_photo else row.media
+    name = f"document.{SUFFIXES[media]}" if is_document else "photo.jpg"
     return send_file(
-        body, mimetype=row.media, as_attachment=not row.is_photo, download_name=name, etag=etag, max_age=None
+        body, mimetype=media, as_attachment=is_document, download_name=name, etag=etag, max_age=None
     )

@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, 
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
-from micro_projects.community.files.queries import open_to_all
+from micro_projects.community.files.queries import list_unrestricted, open_to_all
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
@@ -75,12 +75,17 @@ def archived(row: Redaction) -> set[int]:
 
 
 def redactable_files(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
-    """Return the public files of the entry's subject, plus those in `tokens` in its area."""
+    """Return the public files of the entry's subject, plus those in `tokens` in its area.
+
+    A private file, such as a paper's scan, must be in `tokens` and belong to a record.
+    """
     subject = select(SubjectRow.id).where(
         SubjectRow.id == one.subject_id, SubjectRow.kind == one.subject_kind
     )
     condition = or_(File.subject_id == subject.scalar_subquery(), File.token.in_(tokens))
-    return open_to_all(condition, File.place_id == one.place_id)
+    is_local = File.place_id == one.place_id
+    is_private = File.token.in_(tokens) & ~File.public & File.subject_id.is_not(None)
+    return [*(list_unrestricted(is_private & is_local) if tokens else ()), *open_to_all(condition, is_local)]
 
 
 def find_entry_for_file(file: File) -> tuple[str, int]:

@@ -124,8 +124,8 @@ def describe_parts(parts: Mapping[LogEntry, set[str]]) -> list[dict[str, Any]]:
 
 
 @bp.app_template_global()
-def may_withhold_file(file: File) -> bool:
-    is_visible = file.public and not file.is_withheld
+def may_withhold_file(file: File, *, even_private: bool = False) -> bool:
+    is_visible = (file.public or even_private) and not file.is_withheld
     return is_visible and may(get_actor_or_none(), "redaction.request", file.place_id, file.path)
 
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
+
+from sqlalchemy import update
 
 from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.files.actions import StoredUpload, attach_file
@@ -18,8 +20,9 @@ from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPa
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
+from micro_projects.web.optimistic_lock import CHANGED
 
 _LOOSE_TITLE = N_("单据扫描页")
 _SAME_PILE = timedelta(minutes=10)
@@ -35,42 +38,84 @@ class Arrival(NamedTuple):
 
 
 def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetime) -> int:
-    """Add each coded page, and the pages that follow it, to its draft. Return how many were uploaded before."""
+    """Add each coded page, and the pages that follow it, to its draft. Return how many were uploaded before.
+
+    A page without a code could be a sheet whose code is covered. So it waits for an answer, with all that follow it,
+    while a form of another project has yet to come back.
+    """
     permit(by, "project.enter_papers", place.id, place.path)
     sheets = {
         sheet.code: sheet for sheet in pile_queries.find_sheets([page.upload.sheet_code for page in arrivals])
     }
-    drafts = {paper.id: paper for paper in pile_queries.list_open_papers(place.id, pile_queries.IS_DRAFT)}
     digests = File.sha256.in_([page.upload.sha256 for page in arrivals])
     seen = {row.file.sha256 for row in pile_queries.list_pages(place.id, digests)}
-    sheet = _find_last_sheet(by, place, now)
-    filed: dict[Paper, list[File]] = {}
+    is_recent = (File.by_id == by.id) & (File.uploaded_at > now - _SAME_PILE)
+    sheet, is_doubtful = _find_last_sheet(pile_queries.list_pages(place.id, is_recent))
+    certain: list[tuple[PrintedSheet, PilePage]] = []
     repeated = 0
-    for arrival in arrivals:
-        if arrival.has_code:
-            sheet = sheets.get(arrival.upload.sheet_code)
-        if arrival.upload.sha256 in seen:
+    for upload, has_code in arrivals:
+        if has_code:
+            sheet, is_doubtful = sheets.get(upload.sheet_code), False
+        if upload.sha256 in seen:
             repeated += 1
             continue
-        seen.add(arrival.upload.sha256)
-        draft = drafts.get(sheet.paper_id or 0) if sheet else None
-        if draft and not arrival.has_code and len(draft.scans) + len(filed.get(draft, ())) >= _MOST_SCANS:
-            draft = None
-        file = attach_file(by, arrival.upload, None, place.id, place.path, _LOOSE_TITLE, now, public=False)
-        link = {"sheet_id" if arrival.has_code else "follows_id": sheet.id if sheet else None}
-        db.session.add(ScannedPage(place_id=place.id, file_id=file.id, **link))
-        if draft:
-            filed.setdefault(draft, []).append(file)
-    for paper, files in filed.items():
-        add_scans(by, db.session.get_one(Project, paper.project_id), paper, files, now)
+        seen.add(upload.sha256)
+        is_doubtful |= not (has_code or upload.invoice_number)
+        file = attach_file(by, upload, None, place.id, place.path, _LOOSE_TITLE, now, public=False)
+        link = "sheet_id" if has_code else "may_follow_id" if is_doubtful else "follows_id"
+        page = ScannedPage(place_id=place.id, file_id=file.id, **{link: sheet.id if sheet else None})
+        db.session.add(page)
+        if sheet and not is_doubtful:
+            certain.append((sheet, PilePage(page, file, sheet if has_code else None)))
+    _add_to_drafts(by, place, certain, now)
+    awaited = pile_queries.list_awaited_subjects(place.id)
+    doubtful = pile_queries.list_doubtful(place.id, is_recent)
+    cleared = [(sheet, row) for sheet, row in doubtful if awaited <= {sheet.project_id or sheet.proposal_id}]
+    _add_to_drafts(by, place, _clear_doubts(cleared), now)
     return repeated
 
 
-def _find_last_sheet(by: Actor, place: Place, now: datetime) -> PrintedSheet | None:
-    """Return the sheet that this person's last page was or followed, if they uploaded it a moment ago."""
-    recent = pile_queries.list_pages(place.id, File.by_id == by.id, File.uploaded_at > now - _SAME_PILE)
-    sheet_id = recent and (recent[-1].page.sheet_id or recent[-1].page.follows_id)
-    return db.session.get(PrintedSheet, sheet_id) if sheet_id else None
+def _find_last_sheet(recent: Sequence[PilePage]) -> tuple[PrintedSheet | None, bool]:
+    """Return the sheet that the last of these pages was or followed, and whether that is in doubt."""
+    if not recent:
+        return None, False
+    last = recent[-1].page
+    sheet_id = last.sheet_id or last.follows_id or last.may_follow_id
+    return db.session.get(PrintedSheet, sheet_id) if sheet_id else None, last.may_follow_id is not None
+
+
+def _clear_doubts(pages: Sequence[tuple[PrintedSheet, PilePage]]) -> Sequence[tuple[PrintedSheet, PilePage]]:
+    for sheet, row in pages:
+        row.page.follows_id, row.page.may_follow_id = sheet.id, None
+    return pages
+
+
+def _add_to_drafts(
+    by: Actor, place: Place, pages: Sequence[tuple[PrintedSheet, PilePage]], now: datetime
+) -> None:
+    """Add each page to its sheet's draft, if there is one with room for it."""
+    if not pages:
+        return
+    drafts = {paper.id: paper for paper in pile_queries.list_open_papers(place.id, pile_queries.IS_DRAFT)}
+    filed: dict[Paper, list[File]] = {}
+    for sheet, row in pages:
+        draft = drafts.get(sheet.paper_id or 0)
+        if draft and (row.sheet or len(draft.scans) + len(filed.get(draft, ())) < _MOST_SCANS):
+            filed.setdefault(draft, []).append(row.file)
+    for paper, files in filed.items():
+        add_scans(by, db.session.get_one(Project, paper.project_id), paper, files, now)
+
+
+def answer_doubts(by: Actor, place: Place, answers: Mapping[int, bool], now: datetime) -> None:
+    """Add pages to the drafts that they followed, or leave them to be sorted. `answers` is by page id."""
+    permit(by, "project.enter_papers", place.id, place.path)
+    pages = pile_queries.list_doubtful(place.id, ScannedPage.id.in_(answers))
+    require(len(pages) == len(answers), CHANGED)
+    for _sheet, row in pages:
+        row.page.may_follow_id = None
+    _add_to_drafts(
+        by, place, _clear_doubts([(sheet, row) for sheet, row in pages if answers[row.page.id]]), now
+    )
 
 
 def add_scans(by: Actor, project: Project, paper: Paper, files: Sequence[File], now: datetime) -> None:
@@ -78,6 +123,8 @@ def add_scans(by: Actor, project: Project, paper: Paper, files: Sequence[File], 
     permit(by, "project.enter_papers", project.place_id, project.path)
     attach_pages(project, paper, files)
     actions.save_drafts(by, project, [paper], now)
+    is_added = ScannedPage.file_id.in_([file.id for file in files])
+    db.session.execute(update(ScannedPage).where(is_added).values(may_follow_id=None))
 
 
 def attach_pages(project: Project, paper: Paper, files: Sequence[File]) -> None:
@@ -95,4 +142,5 @@ def discard_pages(by: Actor, place: Place, pages: Sequence[PilePage], now: datet
     permit(by, "project.enter_papers", place.id, place.path)
     for row in pages:
         write_audit_entry(by, "project.discard_pages", None, now, place=place.id, file=row.file.id)
+        row.file.subject_id = None  # or it would be in the dossier of a draft that once had it
         db.session.delete(row.page)

@@ -13,7 +13,7 @@ from werkzeug.datastructures import FileStorage
 from wtforms import Field, HiddenField, MultipleFileField, SelectChoice, SelectField
 
 from micro_projects.community.files import pages
-from micro_projects.community.files.rules import MAX_PHOTO_BYTES
+from micro_projects.community.files.rules import MAX_PHOTO_BYTES, trim_pdf
 from micro_projects.execution.facts import rules
 from micro_projects.execution.money.invoices.forms import InvoiceField
 from micro_projects.execution.money.invoices.parser import NOT_AN_INVOICE
@@ -48,6 +48,7 @@ class UploadForm(Form):
         files = [file for file in self.files.data or () if isinstance(file, FileStorage) and file]
         require(files, _NO_FILE)
         bodies = [file.stream.read(MAX_PHOTO_BYTES + 1) for file in files]
+        bodies = [body if len(body) > MAX_PHOTO_BYTES else trim_pdf(body) for body in bodies]
         arrivals = []
         for file, body, found in zip(files, bodies, pages.decode_pile(bodies, CODE_PATTERN), strict=True):
             try:
@@ -64,7 +65,7 @@ class UploadForm(Form):
 
 
 class SortForm(Form):
-    """Every button keeps what was typed: ``enter``, ``draft``, or ``sort`` and ``discard`` for the ticked pages."""
+    """Every button keeps what was typed: ``enter``, ``draft``, or ``attach``, ``sort`` and ``discard`` for pages."""
 
     button = HiddenField(default="enter")
     target = SelectField(_l("归入哪份草稿或哪个项目"), validate_choice=False, default="")

@@ -11,9 +11,11 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.printing.rules import APPLYING
 from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Proposal
 
 IS_LOOSE = ~exists().where(PaperScan.file_id == ScannedPage.file_id)
 """A page is loose again when its draft is deleted or no longer uses it."""
@@ -40,6 +42,36 @@ def list_pages(place_id: int, *conditions: ColumnElement[bool]) -> list[PilePage
         .where(ScannedPage.place_id == place_id, *conditions)
     )
     return [PilePage(*row) for row in db.session.execute(query.order_by(ScannedPage.id))]
+
+
+def list_doubtful(place_id: int, *conditions: ColumnElement[bool]) -> list[tuple[PrintedSheet, PilePage]]:
+    """Return the pages that may or may not belong to the sheet before them, each after that sheet."""
+    query = (
+        select(PrintedSheet, ScannedPage, File)
+        .join_from(ScannedPage, File, File.id == ScannedPage.file_id)
+        .join(PrintedSheet, PrintedSheet.id == ScannedPage.may_follow_id)
+        .where(ScannedPage.place_id == place_id, *conditions)
+    )
+    rows = db.session.execute(query.order_by(ScannedPage.id))
+    return [(sheet, PilePage(page, file, None)) for sheet, page, file in rows]
+
+
+def list_awaited_subjects(place_id: int) -> set[int | None]:
+    """Return the ids of the projects and proposals with a printed form that has not come back."""
+    local = select(SubjectRow.id).filter_by(place_id=place_id)
+    is_back = exists().where(ScannedPage.sheet_id == PrintedSheet.id)
+    returned = select(PrintedSheet.paper_id).where(PrintedSheet.paper_id.is_not(None), is_back)
+    projects = select(Paper.project_id).where(
+        Paper.project_id.in_(local), IS_DRAFT, IS_PRINTED, Paper.id.not_in(returned)
+    )
+    proposals = (
+        select(PrintedSheet.proposal_id)
+        .join(Proposal, Proposal.id == PrintedSheet.proposal_id)
+        .where(
+            Proposal.id.in_(local), Proposal.state.in_(APPLYING), PrintedSheet.project_id.is_(None), ~is_back
+        )
+    )
+    return set(db.session.scalars(projects.union(proposals)))
 
 
 def list_open_papers(place_id: int, *conditions: ColumnElement[bool]) -> list[Paper]:

@@ -10,7 +10,7 @@ from flask import flash, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
-from micro_projects.community.files.pages import MOST_PAGES
+from micro_projects.community.files.rules import MOST_PAGES
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
@@ -47,7 +47,11 @@ def show_pile(place: str) -> ResponseReturnValue:
     def save(now: datetime) -> list[str]:
         loose = _list_ticked(community) if form.button.data in ("sort", "discard") else []
         messages = _save_drafts(form, now)
-        if form.button.data == "sort":
+        if form.button.data == "attach":
+            ticked = request.form.getlist("attachment", type=int)
+            answers = {key: key in ticked for key in request.form.getlist("asked", type=int)}
+            pile_actions.answer_doubts(get_actor(), community, answers, now)
+        elif form.button.data == "sort":
             project, paper = _find_target(community, form)
             pile_actions.add_scans(get_actor(), project, paper, [row.file for row in loose], now)
         elif form.button.data == "discard":
@@ -181,6 +185,14 @@ def _list_questioned(community: Place, projects: Mapping[int, Project]) -> list[
     ]
 
 
+def _group_doubtful(community: Place) -> dict[Paper, list[PilePage]]:
+    """Return the pages that may belong to each draft. Once it is entered or deleted, they are merely loose."""
+    pages = pile_queries.list_doubtful(community.id)[:MOST_PAGES]
+    named = Paper.id.in_([sheet.paper_id for sheet, _row in pages])
+    drafts = pile_queries.list_open_papers(community.id, IS_DRAFT, named) if pages else []
+    return {draft: [row for sheet, row in pages if sheet.paper_id == draft.id] for draft in drafts}
+
+
 def _render_page(
     community: Place,
     upload: UploadForm,
@@ -188,7 +200,9 @@ def _render_page(
     refused: Refused | None,
     upload_errors: Sequence[str] = (),
 ) -> str:
-    loose = pile_queries.list_pages(community.id, IS_LOOSE)
+    doubtful = _group_doubtful(community)
+    asked = [row.page.id for rows in doubtful.values() for row in rows]
+    loose = pile_queries.list_pages(community.id, IS_LOOSE, ScannedPage.id.not_in(asked))
     drafts = {scan.file_id: paper for paper in form.drafts.values() for scan in paper.scans}
     filed = pile_queries.list_pages(community.id, ScannedPage.file_id.in_(drafts))
     return render_template(
@@ -198,6 +212,7 @@ def _render_page(
         upload_errors=upload_errors,
         form=form,
         extra=format_refusal_lines(refused),
+        doubtful=doubtful,
         loose=loose[:MOST_PAGES],
         loose_count=len(loose),
         notes=_explain_loose(loose[:MOST_PAGES], form.projects),

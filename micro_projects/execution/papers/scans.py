@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import Refused
 
 def prepare_scan(stream: IO[bytes], *, has_receipts: bool) -> StoredUpload:
     """Store one photo or document. Among receipts, a red invoice or several in one file are refused."""
-    body = stream.read(rules.MAX_PHOTO_BYTES + 1)
+    body = uploads.read_upload(stream)
     if rules.detect_image_format(body):
         (decoded,) = pages.decode_pile([body], CODE_PATTERN)
         if isinstance(decoded, Refused):
@@ -33,7 +33,7 @@ def prepare_scan(stream: IO[bytes], *, has_receipts: bool) -> StoredUpload:
 
 
 def store_page(page: pages.Page) -> StoredUpload:
-    stored = replace(uploads.store_photo(page.photo), sheet_code=page.code)
+    stored = replace(uploads.store_photo(page.photo, page.pdf), sheet_code=page.code)
     with suppress(Refused):  # in a pile, such a page is typed by hand
         if invoice := _read_invoice(page):
             return replace(stored, invoice_number=invoice.full_number, invoice_reading=invoice.to_json())

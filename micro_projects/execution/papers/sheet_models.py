@@ -39,3 +39,5 @@ class ScannedPage(Base):
     """The sheet that its code names."""
     follows_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
     """For a page without a code, the sheet that came just before it."""
+    may_follow_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
+    """Instead, while it could be another project's sheet whose code cannot be read. Until then the page is loose."""

@@ -11,6 +11,7 @@ from typing import IO
 from flask_babel import gettext as _
 
 from micro_projects.community.files import queries as file_queries
+from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.project.models import Project
@@ -35,12 +36,16 @@ def write_archive(output: IO[bytes], project: Project, attachments: Sequence[Fil
         for number, file in enumerate(attachments, 1):
             folder = "public" if file.public else "protected"
             description = f"{days[file.id]:%Y%m%d} {descriptions[file.id]}"
-            name = f"{folder}/{rules.build_file_name(number, description, file.suffix)}"
-            try:
-                archive.writestr(name, file_queries.body(file))
-            except FileNotFoundError:
-                name = _("缺失")
-            rows.append(Row([name, descriptions[file.id], days[file.id], file.sha256.hex()]))
+            parts = [(file.suffix, file_queries.part_name(file), file.sha256)]
+            if file.pdf_sha256:
+                parts.append(("pdf", "document", file.pdf_sha256))
+            for suffix, part, sha256 in parts:
+                name = f"{folder}/{rules.build_file_name(number, description, suffix)}"
+                try:
+                    archive.writestr(name, storage.read(file.token, part))
+                except FileNotFoundError:
+                    name = _("缺失")
+                rows.append(Row([name, descriptions[file.id], days[file.id], sha256.hex()]))
         columns = [(_("文件"), 56), (_("说明"), 50), (_("日期"), 11), ("SHA-256", 66)]
         note = _("不含已遮盖或已隐藏的文件。")
         archive.writestr(

@@ -10,22 +10,21 @@ import sys
 if __name__ == "__main__":
     sys.set_lazy_imports_filter(lambda *_: False)  # see decoder.py
 
-import ctypes
 import json
+import math
 import os
 from contextlib import suppress
 from io import BytesIO
-from pathlib import Path
-from typing import Any
 
 from PIL import Image
 
-from micro_projects.community.files import decoder
+from micro_projects.community.files import decoder, pdf_fonts
 
 _QUALITIES = (65, 45, 30, 15)
 _PIXELS_PER_BYTE = 7
 """A page may take one byte for this many pixels of its enclosing square."""
-_CHINESE_CHARSETS = (134, 136)
+_SHEET_ASPECT = 1.43
+_OVERLAP = 0.05
 
 
 def encode_page(picture: Image.Image, side: int) -> bytes:
@@ -43,42 +42,35 @@ def encode_page(picture: Image.Image, side: int) -> bytes:
 def render_file(body: bytes, side: int, most: int) -> tuple[list[bytes], int]:
     """Return the first `most` pages of a JPEG or PDF, and how many it has."""
     if not body.startswith(b"%PDF-"):
-        return [encode_page(Image.open(BytesIO(body), formats=("JPEG",)), side)], 1
-    import pypdfium2
-
-    document = pypdfium2.PdfDocument(body)
-    document.init_forms()  # an electronic seal is a form field
-    pages = []
-    for index in range(min(len(document), most)):
-        page = document[index]
-        pages.append(encode_page(decoder.render_pdf_page(page, side), side))
+        picture: Image.Image = Image.open(BytesIO(body), formats=("JPEG",))
+        if picture.height > decoder.TALL * picture.width:
+            picture = decoder.load_picture(BytesIO(body), "JPEG", picture.width)
+        boxes = _list_slices(*picture.size, side)
+        parts = [picture] if len(boxes) == 1 else map(picture.crop, boxes[:most])
+        return [encode_page(part, side) for part in parts], len(boxes)
+    document = decoder.open_pdf(body)
+    pages: list[bytes] = []
+    count = len(document)
+    for number in range(len(document)):
+        if len(pages) >= most:
+            break
+        page = decoder.load_pdf_page(document, number)
+        drawn = decoder.render_pdf_page(page, side)
+        boxes = _list_slices(*drawn.size, side)
+        pages += [encode_page(drawn.crop(box), side) for box in boxes]
+        count += len(boxes) - 1
         page.close()
-    return pages, len(document)
+    return pages[:most], count
 
 
-def _prepare_pdfium(font: bytes) -> None:
-    """Load PDFium with a Chinese font: electronic invoices often embed none, and the sandbox cannot open one."""
-    import pypdfium2
-
-    class Fonts(pypdfium2.PdfSysfontBase):  # type: ignore[misc]
-        def MapFont(self, _info: Any, _weight: int, _italic: int, charset: int, *_rest: Any) -> int | None:  # noqa: N802
-            return 1 if charset in _CHINESE_CHARSETS else None
-
-        def GetFontData(self, _info: Any, _font: int, table: int, buffer: Any, size: int) -> int:  # noqa: N802
-            if not table and size >= len(font):
-                ctypes.memmove(buffer, font, len(font))
-            return 0 if table else len(font)
-
-        def _ignore(self, *_arguments: Any) -> int:
-            return 0
-
-        EnumFonts = GetFont = GetFaceName = GetFontCharset = DeleteFont = _ignore
-
-    Fonts().setup()
-    blank, output = pypdfium2.PdfDocument.new(), BytesIO()
-    blank.new_page(8, 8)
-    blank.save(output)
-    render_file(output.getvalue(), 8, 1)  # the libraries import some modules on first use
+def _list_slices(width: int, height: int, side: int) -> list[tuple[int, int, int, int]]:
+    """Divide a tall picture into equal sheets. They overlap, so that a line cut on one is whole on the next."""
+    if height <= max(decoder.TALL * width, side):
+        return [(0, 0, width, height)]
+    sheet = max(round(width * _SHEET_ASPECT), side // 2)
+    steps = math.ceil((height - sheet) / (sheet * (1 - _OVERLAP)))
+    tops = (step * (height - sheet) // steps for step in range(steps + 1))
+    return [(0, top, width, top + sheet) for top in tops]
 
 
 def main() -> None:
@@ -86,8 +78,8 @@ def main() -> None:
     job = json.loads(sys.argv[1])
     decoder.load_plugins("JPEG")
     encode_page(Image.new("RGB", (8, 8)), 8)
-    if job["font"]:
-        _prepare_pdfium(Path(job["font"]).read_bytes())
+    if job["is_document"]:
+        render_file(pdf_fonts.load_pdfium(), 8, 1)
     decoder.confine_process(job["cpu_seconds"], job["memory_bytes"], job["share_bytes"])
     results = []
     for body in [sys.stdin.buffer.read(length) for length in job["lengths"]]:

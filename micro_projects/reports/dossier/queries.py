@@ -24,6 +24,7 @@ from micro_projects.execution.on_screen.purchases.models import PurchaseReceipt
 from micro_projects.execution.on_screen.services_and_goods.models import DeliveryLine
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.sheet_models import ScannedPage
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db
@@ -163,8 +164,10 @@ def _match_files(project: Project) -> ColumnElement[bool]:
 def list_attachments(project: Project) -> Sequence[File]:
     """Return the dossier's files, public or not, except redacted and hidden ones."""
     scans = select(PaperScan.file_id).join(Paper).where(Paper.project_id == project.id)
-    unconfirmed = scans.except_(scans.where(Paper.confirmed_at.is_not(None)))
-    return file_queries.list_unrestricted(_match_files(project) & File.id.not_in(unconfirmed))
+    # A page that was taken off a draft still names its project, but may be another project's paper.
+    is_scan = File.id.in_(scans) | exists().where(ScannedPage.file_id == File.id)
+    is_confirmed = File.id.in_(scans.where(Paper.confirmed_at.is_not(None)))
+    return file_queries.list_unrestricted(_match_files(project) & (~is_scan | is_confirmed))
 
 
 def load_scanned_papers(project: Project) -> dict[int, tuple[Paper, bool]]:

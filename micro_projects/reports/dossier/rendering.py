@@ -11,8 +11,6 @@ from pathlib import Path
 from typing import NamedTuple
 from zipfile import ZipFile
 
-import pylopdf_fonts_zh_cn
-
 from micro_projects.community.files import storage
 from micro_projects.community.files.decoder_sandbox import run_script
 from micro_projects.community.files.models import DOCUMENT, PHOTO
@@ -21,7 +19,10 @@ from micro_projects.reports.dossier.cache import Cache
 from micro_projects.reports.dossier.contents import Scan
 
 MAX_FILE_PAGES = 60
+_TALLEST_SHEET = 1.9
+"""The height over the width at which the smallest rendition would become too narrow to read."""
 _RENDERER = Path(__file__).with_name("page_renderer.py")
+_LIBRARIES = ("PIL", "pypdfium2", "pylopdf_fonts_zh_cn", "micro_projects")
 _log = logging.getLogger(__name__)
 
 
@@ -50,7 +51,8 @@ def render_files(files: Sequence[Scan], side: int, cache: Cache) -> list[Rendere
 
 def _read_file(file: Scan, side: int) -> bytes:
     """Return a document, or the smallest rendition of a photo whose longer side has `side` pixels."""
-    width = next((width for width in WIDTHS if width * max(1, file.aspect) >= side), WIDTHS[-1])
+    aspect = min(max(1, file.aspect), _TALLEST_SHEET)
+    width = next((width for width in WIDTHS if width * aspect >= side), WIDTHS[-1])
     try:
         body = storage.read(file.token, str(width) if file.media == PHOTO else "document")
     except FileNotFoundError:
@@ -61,10 +63,14 @@ def _read_file(file: Scan, side: int) -> bytes:
 
 
 def _run_renderer(bodies: Sequence[bytes], side: int, *, is_document: bool) -> list[Rendered]:
-    font = str(pylopdf_fonts_zh_cn.serif_path()) if is_document else ""
-    job = {"lengths": list(map(len, bodies)), "side": side, "most": MAX_FILE_PAGES, "font": font}
+    job = {
+        "lengths": list(map(len, bodies)),
+        "side": side,
+        "most": MAX_FILE_PAGES,
+        "is_document": is_document,
+    }
     try:
-        output = BytesIO(run_script(_RENDERER, job, b"".join(bodies), ("PIL", "pypdfium2", "micro_projects")))
+        output = BytesIO(run_script(_RENDERER, job, b"".join(bodies), _LIBRARIES))
         header = json.loads(output.readline())
         if output.tell() + sum(sum(sizes) for sizes, _total in header) != len(output.getvalue()):
             raise ValueError("the answer is cut off")

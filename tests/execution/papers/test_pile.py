@@ -14,6 +14,7 @@ from builders.sheets import draw_sheet, photograph, print_draft, scan_to_pdf
 from micro_projects.community.files import pages
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import MOST_PAGES
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.demo.invoices import build_invoice_pdf
 from micro_projects.demo.visitor import Page
@@ -178,7 +179,7 @@ def test_bad_files_are_named_without_losing_the_rest_and_a_long_pile_is_refused(
     assert "扫描3：无法打开该 PDF" in page.errors
     assert len(list_loose(desk.open())) == 1
     stored = db.session.scalar(select(func.count(File.id)))
-    full = scan_to_pdf(*[Image.new("L", (8, 8))] * pages.MOST_PAGES)
+    full = scan_to_pdf(*[Image.new("L", (8, 8))] * MOST_PAGES)
     assert read_refusal(desk.upload(full, shoot(), status=413).html) == "too_many_pages"
     assert db.session.scalar(select(func.count(File.id))) == stored
 

@@ -164,14 +164,18 @@ def _read_document(body: bytes) -> tuple[InvoiceContents | None, dict[str, Any]]
     if rules.kind_of(body) == "pdf":
         return read_pdf(body)
     if image_format := rules.detect_image_format(body):
-        return read_qr_code(decoder.load_picture(BytesIO(body), image_format, PHOTO_PIXELS).convert("L")), {}
+        if image_format == "TIFF":
+            picture = decoder.load_frame(BytesIO(body), 0, rules.MOST_PIXELS["TIFF"])
+        else:
+            picture = decoder.load_picture(BytesIO(body), image_format, PHOTO_PIXELS)
+        return read_qr_code(picture.convert("L")), {}
     return read_electronic(body)[0], {}
 
 
 def _read_package(body: bytes) -> tuple[InvoiceContents | None, dict[str, Any], bytes]:
     """Read every file of a ZIP, and return the most exact reading of its one invoice with that file."""
     found: list[tuple[InvoiceContents, dict[str, Any], bytes]] = []
-    for document in parser.unpack_documents(body):
+    for document in map(rules.trim_pdf, parser.unpack_documents(body)):
         with parser.skip_unreadable():
             contents, answer = _read_document(document)
             if contents:

@@ -61,7 +61,7 @@ def read_invoice(body: bytes) -> Reading:
 
 def prepare_invoice(stream: IO[bytes]) -> StoredUpload:
     """Store an invoice or receipt with what could be read from it. A photo or PDF need not be readable."""
-    body = stream.read(rules.MAX_PHOTO_BYTES + 1)
+    body = uploads.read_upload(stream)
     reading = read_invoice(body)
     body = reading.document or body
     file_format = _detect_format(body)
