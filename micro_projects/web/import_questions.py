@@ -195,7 +195,9 @@ def _build_kind_questions(
                 if value
                 else _("“%(column)s”未填写的行", column=heading)
             )
-            yield ValueQuestion(column.key, heading, value, (COUNT, LEAVE_OUT), answer, prompt, fixed=True)
+            yield ValueQuestion(
+                column.key, column.heading, value, (COUNT, LEAVE_OUT), answer, prompt, fixed=True
+            )
 
 
 def _build_value_questions(table: Table, choices: Choices, faults: Sequence[Fault]) -> list[ValueQuestion]:

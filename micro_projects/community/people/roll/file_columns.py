@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from micro_projects.community.people.roll.kind_columns import KIND_COLUMNS
 from micro_projects.tables import Column, Table, cell_types
+from micro_projects.tables.columns import normalize_heading
 
 MOST = 200_000
 """Maximum people per file."""
@@ -82,6 +84,7 @@ _FURTHER = (
     Column("floor", "楼层", cell_types.TEXT, "层 层号 层数 所在楼层"),
     Column("age", "年龄", cell_types.TEXT, "出生日期 出生年月 出生年月日 生日", looks=_ONLY_BY_HEADING),
     Column(OTHER_NAMES, "同户其他人", cell_types.TEXT, looks=_ONLY_BY_HEADING),
+    *(replace(column, looks=_ONLY_BY_HEADING) for column in KIND_COLUMNS.values()),
 )
 WITH_HOME = Table((*ROLL.columns, *HOME.values(), *_FURTHER), most=MOST, warn_about=_GONE)
 _LIST_HEADINGS = {
@@ -96,6 +99,23 @@ _LIST_HEADINGS = {
 }
 DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
 """Headings of door numbers, which recur in every building."""
+_ASKS = re.compile("[您你请几哪?]|多少")  # zh only
+_ASKING = re.compile(
+    r"^q?[0-9]*\.?|请(?:问|填写|输入|选择|填)?|[您你]家?|的|所在|真实|(?:居?住)?在?第?(?:几|哪一?个?)|"  # zh only
+    r"(?:[是叫]|为)?(?:什么|多少)|\?"  # zh only
+)
+_ASKED_PARTS = {"几楼": "楼层", "号楼": "楼栋", "栋楼": "楼栋", "号房": "房号"}  # zh only
+
+
+def read_heading(heading: str) -> str:
+    """Return a heading normalised and, if an online form words it as a question, reduced to what it asks for."""
+    name = normalize_heading(heading)
+    if not _ASKS.search(name):
+        return name
+    return next(
+        (part for word, part in _ASKED_PARTS.items() if name.rstrip("?").endswith(word)),
+        _ASKING.sub("", name),
+    )
 
 
 def relax_id_column(table: Table) -> Table:

@@ -11,6 +11,7 @@ from datetime import datetime
 from micro_projects import tables
 from micro_projects.community.people.roll import rules, table_list, typed_list
 from micro_projects.community.people.roll.file_columns import ROLL, WITH_HOME, WITHOUT_IDS
+from micro_projects.community.people.roll.kind_columns import KIND_COLUMNS
 from micro_projects.community.people.roll.list_reader import ANSWERS, ParsedList, Question, join_items
 from micro_projects.community.people.roll.rules import DoubtfulRow, RollLine
 from micro_projects.community.places import queries as place_queries
@@ -24,7 +25,7 @@ from micro_projects.tables.reading import REPLACED
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
-from micro_projects.web.import_questions import ColumnQuestions
+from micro_projects.web.import_questions import ColumnQuestions, ValueQuestion
 
 SAMPLE = ROLL.sample
 SAME_AS = ANSWERS
@@ -48,6 +49,11 @@ class ParsedRoll:
     questions: Sequence[Question] = ()
     doubtful: Sequence[DoubtfulRow] = ()
     """The rows that have a fault or an open question."""
+
+    def list_open_kinds(self) -> list[ValueQuestion]:
+        """Return the kinds of people of whom staff have not said whether they are residents."""
+        values = self.shown.asked.values if self.shown and self.shown.asked else ()
+        return [question for question in values if question.key in KIND_COLUMNS and not question.answer]
 
     def summary(self) -> dict[str, int]:
         households = len({line.household for line in self.lines})

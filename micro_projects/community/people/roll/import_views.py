@@ -112,10 +112,12 @@ def import_roll_post(place: str) -> ResponseReturnValue:
     renewal = _compare(community, parsed)
     questions = parsed.questions[:MOST_NAMED]
     keys = {
-        *(question.key for question in questions),
-        *(doubt.line.label for doubt in renewal.undecided[:MOST_NAMED]),
+        *((question.key, question.value) for question in parsed.list_open_kinds()),
+        *((file_parser.SAME_AS, question.key) for question in questions),
+        *((file_parser.SAME_AS, doubt.line.label) for doubt in renewal.undecided[:MOST_NAMED]),
     }
-    if keys - set(request.form.getlist("value_from")):  # what staff saw and left open is set aside
+    seen = zip(request.form.getlist("value_column"), request.form.getlist("value_from"), strict=False)
+    if keys - set(seen):  # what staff saw and left open is set aside
         return _render_question_page(parsed, renewal, token)
     faults = [*parsed.faults, *renewal.set_aside.faults]
     if faults and not keys and all(line.label in renewal.unused for line in renewal.lines):
@@ -131,15 +133,20 @@ def _compare(community: Place, parsed: ParsedRoll) -> Renewal:
 
 def _render_question_page(parsed: ParsedRoll, renewal: Renewal, token: str) -> str:
     """Ask about the file's doubtful rows and namesakes. The answers return with the other choices about the file."""
+    kinds, reading = parsed.list_open_kinds(), parsed.shown.asked if parsed.shown else None
+    if kinds and reading:  # they are asked at the top of the page
+        others = [question for question in reading.values if question not in kinds]
+        reading = replace(reading, values=others, blocked=not all(each.answer for each in others))
     return render_template(
         "community/people/roll/roll_questions.html",
         place=renewal.place,
+        kinds=kinds,
+        reading=reading,
         questions=parsed.questions[:MOST_NAMED],
         doubts=renewal.undecided[:MOST_NAMED],
-        open_count=len(parsed.questions) + len(renewal.undecided),
+        open_count=len(kinds) + len(parsed.questions) + len(renewal.undecided),
         namesake_count=sum(map(namesake_rules.is_about_namesakes, renewal.undecided)),
         returning=renewal.returning,
-        file_preview=parsed.shown,
         answer_fields=_list_answer_fields(parsed),
         token=token,
         answer_key=file_parser.SAME_AS,
@@ -188,7 +195,7 @@ def _render_preview(
         set_aside=set_aside[:MOST_FAULTS],
         unlisted_count=len(set_aside) - MOST_FAULTS,
         spared=renewal.set_aside.spared,
-        has_questions=bool(parsed.questions or renewal.undecided),
+        has_questions=bool(parsed.list_open_kinds() or parsed.questions or renewal.undecided),
         answer_fields=_list_answer_fields(parsed),
         restored=[translate_message(resident.describe()) for resident in renewal.list_restored()],
         buildings=household_rules.group_by_building(

@@ -37,6 +37,7 @@ _MOST_LISTED = 200
 
 _VACANT = N_("以下%(count)d处没有居民（空置、单位或未填姓名），不列入：%(items)s")
 _ABSENT = N_("以下%(count)d人已标注去世、迁出或未满 18 周岁，不列入：%(items)s")
+_NO_RESIDENT = N_("以下%(count)d人不属于居民，不列入：%(items)s")
 _UNUSED = N_("以下%(count)d处有电话或证件号码未保存（不完整、无法确定属于谁，或一人有多个）：%(items)s")
 _REMARKS = N_("以下%(count)d处文字视为备注，未读取：%(items)s")
 _SHARED = N_("以下%(count)d处写有多个姓名，已分别列入，请核对：%(items)s")
@@ -50,7 +51,6 @@ _ONE_PERSON = N_("一位居民：%(names)s")
 _PEOPLE = N_("%(count)d位居民：%(names)s")
 _NOBODY = N_("不列入")
 RESIDENT_ANSWERS = {YES: Note(N_("列入")), NO: Note(_NOBODY)}
-_ARE_TENANTS_LISTED = N_("标为“%(typed)s”的人是否列入名册？")
 _PARKING = re.compile("车[位库棚]|储[藏物]|杂物间|柴火?[间房]")  # zh only
 _WHAT = N_("%(flat)s的姓名旁写有“%(typed)s”，这是什么？")
 _WHAT_IN_FLAT = N_("房号“%(flat)s”中的“%(typed)s”是什么？")
@@ -178,6 +178,9 @@ class ListReader:
         """Note that a phone or ID number of this flat is not kept."""
         self._listed[_UNUSED].append(flat)
 
+    def note_no_resident(self, flat: str, names: str) -> None:
+        self._listed[_NO_RESIDENT].append(f"{flat} {names}")
+
     def note_remarks(self, flat: str, remarks: Iterable[str]) -> None:
         """Note words of this flat's row that change nothing."""
         self._listed[_REMARKS] += [f"{flat} {remark}" for remark in remarks]
@@ -231,7 +234,7 @@ class ListReader:
             ]
         notes = [
             Note(message, {"count": len(items), "items": join_items(items)})
-            for message in (_SCATTERED, _VACANT, _NO_HOME, _ABSENT, _SHARED, _UNUSED, _REMARKS)
+            for message in (_SCATTERED, _VACANT, _NO_HOME, _NO_RESIDENT, _ABSENT, _SHARED, _UNUSED, _REMARKS)
             if (items := [*dict.fromkeys(self._listed[message])])
         ]
         questions = self._list_open_questions()
@@ -296,13 +299,6 @@ class ListReader:
             return []
         unused = [*remarks, *filter(name_rules.may_name_somebody, household.remarks)]
         self.note_remarks(flat, (each for each in unused if name_rules.find_absent([*residents], each) == []))
-        for word in filter(name_rules.is_tenant, household.remarks):
-            prompt = Note(_ARE_TENANTS_LISTED, {"typed": word})
-            answer = self.ask(_ARE_TENANTS_LISTED, household.source, prompt, RESIDENT_ANSWERS)
-            if not answer:
-                self.set_aside(household.source, prompt, flat)
-            if answer != YES:
-                return []
         present = self._leave_out_absent([*residents], [*remarks, *household.remarks], household.source, flat)
         for comment in household.comments:
             present = present and self._settle_comment(present, comment, household.source, flat)

@@ -41,6 +41,11 @@ _ROLE = (
     "孙[子女]|[父母]亲|父母|子女|家属|住户|姓名|(?:联系)?电话|手机号?|[妻夫子女男父母媳婿]"  # zh only
 )
 _TENANT = "租[户客]|承租人|租给"  # zh only
+_HOUSEHOLD_ROLE = re.compile(
+    "业主|户主|房主|产权人|共有人?|本人|住户|家属|配偶|爱人|妻子?|丈?夫|夫妻|老伴|"  # zh only
+    "[长次二三四养继之]?[子女媳婿]|[子儿]女|儿[子媳]?|女[儿婿]|[曾外]?孙(?:[子女媳婿]|子女)?|"  # zh only
+    "(?:岳|外?祖)?(?:[父母]亲?|父母)|[父母][子女]|公[公婆]|婆婆|[兄弟姐妹哥]{1,4}"  # zh only
+)
 _LABEL = re.compile(f"{_ROLE}|[和及与]")  # zh only
 _JOINER = re.compile(f"^[和及与跟]?(?:{_ROLE})?")  # zh only
 _LABELLED = re.compile(
@@ -210,6 +215,11 @@ def _divide_names(word: str) -> list[tuple[str, ...]]:
                 tails = [(rest,)] if is_name(rest) else []
                 readings += [(word[:end], *tail) for tail in (*tails, *_divide_names(rest))]
     return readings
+
+
+def is_role(word: str) -> bool:
+    """Return whether a word says that somebody owns a flat or belongs to its family."""
+    return _HOUSEHOLD_ROLE.fullmatch(word) is not None
 
 
 def is_tenant(word: str) -> bool:

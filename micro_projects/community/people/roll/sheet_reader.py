@@ -17,6 +17,7 @@ from micro_projects.community.people.roll.address_rules import (
     shorten_address,
 )
 from micro_projects.community.people.roll.file_columns import DOORS, OTHER_NAMES, ROLL, WITH_HOME
+from micro_projects.community.people.roll.kind_columns import KIND_COLUMNS
 from micro_projects.community.people.roll.list_reader import (
     NO,
     RESIDENT_ANSWERS,
@@ -39,6 +40,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Kind, Layout, Note, ParsedTable, Table, cell_types, headings, reading
 from micro_projects.tables.columns import CellError, ColumnFormat, normalize_heading
 from micro_projects.tables.headings import Headings
+from micro_projects.tables.row_kinds import COUNT
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.spreadsheet import NO_RESULT
 from micro_projects.tables.workbook import FORMULA_ERRORS, Value
@@ -72,7 +74,10 @@ class SheetReader:
         self._label = label
         self._needs_id_number = needs_id_number
         self._columns = classify_columns(found, needs_id_number=needs_id_number)
-        self._found = replace(found, places={**found.places, "name": self._columns.names[0].position})
+        places = {sorter.key: at for at, sorter in self._columns.sorters.items()}
+        self._found = replace(
+            found, places={**found.places, **places, "name": self._columns.names[0].position}
+        )
         self._door_position = found.places.get("household")
         heading = normalize_heading(found.written.get(found.places.get("household", -1), ""))
         # Where ID numbers are used, 户号 is a household's serial number, which a building does not qualify.
@@ -98,6 +103,7 @@ class SheetReader:
         """Return the column key of each column that is read; "" for further people's details."""
         keys = {at: key for key, at in self._found.places.items() if at not in self._columns.unknown}
         keys |= {at: key for at, (key, _unit) in self._columns.address.items()}
+        keys |= {at: sorter.key for at, sorter in self._columns.sorters.items()}
         for column in self._columns.names[1:]:
             keys |= dict.fromkeys(column.details.values(), "") | {column.position: OTHER_NAMES}
         return keys | {at: key for key, at in self._columns.names[0].details.items()}
@@ -121,8 +127,14 @@ class SheetReader:
             for first, second in found.twice
             if first in needed and keys.get(second) != OTHER_NAMES and second not in needed
         )
+        sorters = (
+            sorter.declare(self._columns.headings[at], reads_remarks=not self._needs_id_number)
+            for at, sorter in self._columns.sorters.items()
+        )
         parsed = reading.read_below(
-            replace(found, chosen=keys | dict(found.chosen), twice=twice, layouts=()), table, self._defaults
+            replace(found, chosen=keys | dict(found.chosen), twice=twice, layouts=()),
+            replace(table, columns=(*table.columns, *sorters)),
+            self._defaults,
         )
         self._reader.notes += parsed.notes if self._needs_id_number else self._reword_notes(parsed, keys)
         if beside := [found.written[position] for position in self._columns.address]:
@@ -137,7 +149,8 @@ class SheetReader:
         households = self._reader.settle_titles(households, titles if self._has_doors else ())
         self._reader.households += self._tell_flats_apart(households)
         details = {key: found.written[at] for key, at in self._columns.names[0].details.items()}
-        return replace(parsed, written={**parsed.written, **details})
+        written = {key: heading for key, heading in parsed.written.items() if key not in KIND_COLUMNS}
+        return replace(parsed, written=written | details)
 
     def _reword_notes(self, parsed: ParsedTable, keys: Mapping[int, str]) -> list[Note]:
         """Name the other columns by both heading rows, and not as unread: remarks in them count."""
@@ -255,7 +268,7 @@ class SheetReader:
         """Say what a row's empty name or door stands for, where the rest of the row shows it."""
         if not name and re.search(r"\d|^[A-Z东西南北中]", door):  # zh only
             if not self._needs_id_number:
-                self._defaults[index] = {"name": "-"}
+                self._defaults[index] = {"name": "-"} | self._count_vacant(index)
             elif not any(
                 self._get_text(index, self._found.places.get(key)) for key in ("national_id", "phone")
             ):
@@ -274,6 +287,11 @@ class SheetReader:
             ).get("household")
             self._defaults[index] = {"household": above or reading.DITTO, "name": "-"}
             self._note_filled(self._door_position)
+
+    def _count_vacant(self, index: int) -> dict[str, str]:
+        """Ask for no kind where there is nobody."""
+        is_vacant = not any(self._get_text(index, column.position) for column in self._columns.names)
+        return {sorter.key: COUNT for sorter in self._columns.sorters.values() if is_vacant}
 
     def _is_relative(self, index: int, name: str) -> bool:
         """Return whether a row without a door continues the household above it."""
@@ -308,7 +326,7 @@ class SheetReader:
 
     def _build_household(self, row: Row) -> Household:
         index = row.line - 1
-        cells = dict(row.cells)
+        cells = {key: value for key, value in row.cells.items() if key not in KIND_COLUMNS}
         door = cells.pop("household")
         address, shared = self._build_address(index, door)
         shared |= {"grid": cells.pop("grid")} if "grid" in cells else {}
@@ -328,7 +346,11 @@ class SheetReader:
         )
         household.comments = list_comments(self._found.sheet, row.line)
         household.people.append(self._read_people(index, first, cells["name"], door))
+        sorted_out = [each.person for each in self._columns.sorters.values() if row.cells[each.key] is False]
         for column in further:
+            if column.position in sorted_out:
+                self._reader.note_no_resident(door, self._get_text(index, column.position))
+                continue
             self._named |= {
                 (address, door, mention.word)
                 for people in household.people
@@ -398,7 +420,8 @@ class SheetReader:
 
     def _tell_flats_apart(self, households: list[Household]) -> list[Household]:
         """Ask about each unread column that differs between rows of one flat; return nothing until it is answered."""
-        candidates = [at for at in self._columns.unknown if not PERSONAL.search(self._columns.headings[at])]
+        unread = (at for at in self._columns.unknown if at not in self._columns.sorters)
+        candidates = [at for at in unread if not PERSONAL.search(self._columns.headings[at])]
         if not self._needs_id_number:
             candidates += [at for at, (key, _unit) in self._columns.address.items() if key == "address"]
         for position in candidates:

@@ -3,12 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from micro_projects.community.people.roll.file_columns import HOME, OTHER_NAMES, ROLL
+from micro_projects.community.people.roll.file_columns import HOME, OTHER_NAMES, ROLL, read_heading
+from micro_projects.community.people.roll.kind_columns import (
+    KIND_COLUMNS,
+    RELATION,
+    Sorter,
+    find_sorters,
+    names_kinds,
+)
 from micro_projects.community.people.roll.name_rules import read_names
-from micro_projects.tables import cell_types, guessing
+from micro_projects.tables import Table, cell_types, guessing
 from micro_projects.tables.columns import fold_heading, normalize_heading
 from micro_projects.tables.headings import NUMBERED, Headings, read_groups
 from micro_projects.tables.workbook import Value
@@ -31,12 +38,13 @@ _FAMILY = re.compile("共有|共同|配偶|成员|同住|家属|家人|子女|�
 _OWNER = re.compile("业主|产权|权利|户主|房主|购房|所有")  # zh only
 _OUTSIDER = re.compile(
     "紧急|网格|管家|[楼栋组元]长|经办|负责|责任|登记|录入|填表|[原前]业主|曾用|民警|顾问|销售|"  # zh only
-    "代理"  # zh only
+    "代理|提交|填写人|创建|操作|昵称"  # zh only
 )
+_CONTACT = re.compile("紧急|代理|监护")  # zh only
 _TENANT = re.compile("租|使用人|实际居?住[人户]|房东|联系人")  # zh only
 _DETAILS = {
     "phone": "电话|手机|联系方式",  # zh only
-    "national_id": "身份证|证件",  # zh only
+    "national_id": "(?:身份证|证件)(?!件?[类种])",  # zh only
     "age": "年龄(?!段)|出生|生日",  # zh only
     "age_band": "年龄段",  # zh only
     "sex": "性别",  # zh only
@@ -47,6 +55,13 @@ _NAMED = re.compile(
 _ORDINALS = "0123456789一二三四五六七八九()"  # zh only
 _GROUP_WORDS = re.compile("信息|情况|联系人|及.*")  # zh only
 _RELATION = re.compile("关系|称谓|身份(?!证)")  # zh only
+_MANNER = re.compile("(?:情况|方式|形式)$")  # zh only
+_NUMBERED_PARTS = ("building", "staircase", "floor")
+_CODE = re.compile("[0-9A-Za-z]{8}")
+_PARTS_BY_UNIT = {
+    "building": re.compile("[0-9A-Za-z一二三四五六七八九十]{1,3}(?:[栋幢座]|号楼)"),  # zh only
+    "staircase": re.compile("[0-9A-Za-z一二三四五六七八九十]{1,3}单元"),  # zh only
+}
 
 
 @dataclass(slots=True)
@@ -69,9 +84,51 @@ class ListColumns:
     """For each part of the address, its column key and the unit that a bare number takes."""
     names: list[NameColumn] = field(default_factory=list)
     unknown: list[int] = field(default_factory=list)
-    """The columns that are not read, and that staff did not choose to ignore."""
+    """The columns that are read at most as remarks or kinds, and that staff did not choose to ignore."""
+    sorters: dict[int, Sorter] = field(default_factory=dict)
     relation: int | None = None
     numbering: int | None = None
+
+
+def revise_guesses(found: Headings, table: Table) -> Headings:
+    """Correct what similar headings suggested, by what an online form asks and by what the cells hold."""
+    samples = guessing.sample_columns(found.sheet, found.below)
+    # Columns of kinds are found later, and a register's code for a flat is no part of its address.
+    places = {
+        key: at
+        for key, at in found.places.items()
+        if at in found.chosen
+        or not (key in KIND_COLUMNS or (key in _NUMBERED_PARTS and _are_all(_CODE.search, samples.get(at))))
+    }
+    settled = {key: at for key, at in places.items() if key not in found.guessed}
+    free = {at: text for at, text in found.written.items() if at not in {*settled.values(), *found.chosen}}
+    matches = [
+        (*table.names[asked], at)
+        for at, heading in free.items()
+        if (asked := read_heading(heading)) != normalize_heading(heading) and asked in table.names
+    ]
+    adopted: dict[str, int] = {}
+    for key, _rank, at in sorted(matches):
+        if key not in settled and key not in KIND_COLUMNS:
+            adopted.setdefault(key, at)
+    places = {key: at for key, at in places.items() if at not in adopted.values()} | adopted
+    for key, pattern in _PARTS_BY_UNIT.items():
+        for at, heading in free.items():
+            is_other = PERSONAL.search(heading) or _OUTSIDER.search(heading) or at in places.values()
+            if key not in places and not is_other and _are_all(pattern.fullmatch, samples.get(at)):
+                places[key] = at
+    return replace(
+        found,
+        places=places,
+        guessed=tuple(key for key in places if key not in settled),
+        doubts={
+            at: key for at, key in found.doubts.items() if key not in adopted and at not in adopted.values()
+        },
+    )
+
+
+def _are_all(test: Callable[[str], object], cells: Sequence[Value] | None) -> bool:
+    return bool(cells) and all(test(cell_types.compact(cell)) for cell in cells or ())
 
 
 def adopt_columns(found: Headings) -> Headings:
@@ -96,7 +153,7 @@ def adopt_columns(found: Headings) -> Headings:
     if "household" not in places and {"name", "floor", "staircase"} <= places.keys() and not free:
         places["household"] = places.pop("staircase")
         guessed = [*(key for key in guessed if key != "staircase"), "household"]
-    homes = [at for at, heading in free.items() if normalize_heading(heading) in HOME["address"].headings]
+    homes = [at for at, heading in free.items() if read_heading(heading) in HOME["address"].headings]
     is_serial = (
         _SERIAL.search(found.written.get(places.get("household", -1), "")) and "building" not in places
     )
@@ -128,7 +185,7 @@ def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
     keys = {position: key for key, position in found.places.items()} | dict(found.chosen)
     samples = guessing.sample_columns(found.sheet, found.below)
     for position, heading in columns.headings.items():
-        name = normalize_heading(found.written[position])
+        name = read_heading(found.written[position])
         key = keys.get(position, "address" if name in HOME["address"].headings else None)
         zone = _ZONE.fullmatch(name)
         # Beside a building and a door, a present address is where an absent owner lives.
@@ -151,7 +208,7 @@ def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
             columns.address[position] = ("building", "号")  # zh only
         elif key is None and name in NUMBERED:
             columns.numbering = position
-        elif key is None:
+        elif key is None or key in KIND_COLUMNS:
             columns.unknown.append(position)
             columns.relation = position if _RELATION.search(heading) else columns.relation
     columns.names = [NameColumn(found.places["name"], True)]
@@ -160,7 +217,29 @@ def classify_columns(found: Headings, *, needs_id_number: bool) -> ListColumns:
     else:
         _add_name_columns(columns, keys, samples)
         _add_detail_columns(columns, found)
+    _add_sorters(columns, found, needs_id_number)
     return columns
+
+
+def _add_sorters(columns: ListColumns, found: Headings, needs_id_number: bool) -> None:
+    """A relation is that of the person before it, to the owner. An emergency contact's sorts nobody."""
+    names = [column.position for column in columns.names]
+    contacts = [at for at in columns.unknown if _CONTACT.search(columns.headings[at])]
+    related = [*contacts, *(at for at in names if not _OWNER.search(columns.headings[at]))]
+
+    def find_person(position: int) -> int:
+        is_relation = RELATION.search(columns.headings[position])
+        return max((at for at in related if is_relation and at <= position), default=names[0])
+
+    unread = {
+        at: columns.headings[at]
+        for at in columns.unknown
+        if at not in found.chosen and find_person(at) in names
+    }
+    rows = found.sheet.rows[found.below :]
+    for at, sorter in find_sorters(unread, found.chosen, rows, needs_id_number=needs_id_number).items():
+        person = find_person(at)
+        columns.sorters[at] = replace(sorter, person=person) if person in names[1:] else sorter
 
 
 def _join_heading_rows(found: Headings) -> dict[int, str]:
@@ -180,7 +259,8 @@ def _add_name_columns(
 ) -> None:
     """Put first the name a row is about. Tenants, occupants, and owners in a list of residents are uncertain."""
     chosen = [at for at, key in keys.items() if key in (OTHER_NAMES, "name")]
-    found = [at for at in columns.unknown if _is_name_column(columns.headings[at], samples.get(at, ()))]
+    unread = [at for at in columns.unknown if at not in keys and not names_kinds(columns.headings[at])]
+    found = [at for at in unread if _is_name_column(columns.headings[at], samples.get(at, ()))]
     columns.unknown = [at for at in columns.unknown if at not in found]
     headings = {at: columns.headings[at] for at in sorted({columns.names[0].position, *chosen, *found})}
     first = columns.names[0].position
@@ -211,6 +291,8 @@ def _is_name_column(heading: str, cells: Sequence[Value]) -> bool:
     """Return whether a column's heading says that it holds residents' names, or its cells look so."""
     is_named = _NAMED.search(heading) is not None
     is_fact = PERSONAL.search(_GROUP_WORDS.sub("", heading)) is not None
+    if _MANNER.search(heading) and not any(read_names(str(cell)).has_name for cell in cells):
+        return False
     if _OUTSIDER.search(heading) or is_named != is_fact:
         return is_named and not _OUTSIDER.search(heading)
     named = [cell for cell in cells if read_names(str(cell)).has_name]

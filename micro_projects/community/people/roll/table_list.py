@@ -13,7 +13,7 @@ from micro_projects.community.people.roll.file_columns import WITH_HOME, WITHOUT
 from micro_projects.community.people.roll.list_reader import NO, YES, ListReader, ParsedList, Source
 from micro_projects.community.people.roll.sheet_reader import SheetReader
 from micro_projects.community.people.roll.sheet_shapes import list_comments, list_filled_cells, locate_row
-from micro_projects.community.people.roll.table_columns import adopt_address, adopt_columns
+from micro_projects.community.people.roll.table_columns import adopt_address, adopt_columns, revise_guesses
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.tables import Choices, Layout, Note, Sheet, Table, Workbook, cell_types, headings, reading
 from micro_projects.tables.choices import READ
@@ -83,7 +83,8 @@ def read_sheets(book: Workbook, choices: Choices, *, needs_id_number: bool) -> P
         replace(note, facts={**note.facts, "sheet": names}) if note.why == reading.OTHER_SHEETS else note
         for note in (*reading.list_mapping_notes(listed.layouts, table), *listed.notes)
     ]
-    return replace(listed, notes=[*{repr(note): note for note in notes}.values()])
+    left_out = [row for parsed in tables for row in parsed.left_out]
+    return replace(listed, notes=[*{repr(note): note for note in notes}.values()], left_out=left_out)
 
 
 def _find_parts(book: Workbook, table: Table, choices: Choices) -> tuple[Sequence[Sheet], list[_Part]]:
@@ -102,7 +103,7 @@ def _find_parts(book: Workbook, table: Table, choices: Choices) -> tuple[Sequenc
         if parts:
             return sheets, parts
     # This explains what is missing, unless an answer stands in for a column.
-    found = headings.find(book, table, choices)
+    found = revise_guesses(headings.find(book, table, choices), table)
     return [found.sheet], [_Part(found.sheet, found, Address())]
 
 
@@ -141,7 +142,7 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
 
 
 def _locate(sheet: Sheet, table: Table, choices: Choices) -> Headings:
-    found = headings.locate(sheet, table, choices)
+    found = revise_guesses(headings.locate(sheet, table, choices), table)
     return adopt_address(found) if table is WITH_HOME else adopt_columns(found)
 
 

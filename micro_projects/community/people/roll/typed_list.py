@@ -16,7 +16,7 @@ from micro_projects.community.people.roll.address_rules import (
     names_building,
     read_band,
 )
-from micro_projects.community.people.roll.file_columns import MOST, WITHOUT_IDS
+from micro_projects.community.people.roll.file_columns import MOST, WITHOUT_IDS, read_heading
 from micro_projects.community.people.roll.flat_rules import split_flat
 from micro_projects.community.people.roll.list_reader import (
     NO,
@@ -72,7 +72,7 @@ _FIELD = re.compile(r"([^\W\d]{2,5}) ?[:：]")  # zh only
 _NOISE = re.compile(r"(?:房号|住址|地址|门牌号?) ?:|[\d.]+ ?(?:m2|平方?米?)")  # zh only
 _LAST_WORD = re.compile(r"(?<![\w、])([^\W\d]{2,14})[ ,-]?$")  # zh only
 _TITLE_WORD = re.compile("接龙|名单|名册|登记|统计|格式|示例|例如|^例|^#")  # zh only
-_NO_HEADINGS = re.compile(r"接龙|格式|^请|(?<!\d)\d{3}(?!\d)")  # zh only
+_NO_HEADINGS = re.compile(r"接龙|格式|^请(?!问|填写您|输入)|(?<!\d)\d{3}(?!\d)")  # zh only
 _DASHES = str.maketrans(dict.fromkeys("‐‑‒–—―−", "-") | dict.fromkeys("\t", ","))
 
 
@@ -202,8 +202,7 @@ def _is_counting(lines: Sequence[_Line]) -> bool:
 def _is_heading(line: str) -> bool:
     words = re.split(rf"[\s{MARKS}]+", line)
     return (
-        not _NO_HEADINGS.search(line)
-        and sum(normalize_heading(word) in WITHOUT_IDS.names for word in words) > 1
+        not _NO_HEADINGS.search(line) and sum(read_heading(word) in WITHOUT_IDS.names for word in words) > 1
     )
 
 
@@ -212,7 +211,7 @@ def _has_headings(lines: Sequence[str]) -> bool:
     has_marks = any(mark in line for line in lines[:_HEADING_LINES] for mark in MARKS)
     for position, line in enumerate(lines[:_HEADING_LINES]):
         cells = re.split(f"[{MARKS}]", line) if has_marks else line.split()
-        has_heading = any(normalize_heading(cell.strip('"')) in WITHOUT_IDS.names for cell in cells)
+        has_heading = any(read_heading(cell.strip('"')) in WITHOUT_IDS.names for cell in cells)
         if has_heading and len(cells) > 1 and not _NO_HEADINGS.search(line):
             # Spaces also divide names, and do not mark an empty cell.
             widths = {len(row.split()) for row in lines[position:]}

@@ -290,3 +290,42 @@ def test_sheets_are_read_together_and_their_rows_are_told_apart(app, worker):
     worker.submit(read_again, "/confirm")
 
     assert list_roll(app) == ["刘芳 1栋101", "张明 2栋101", "刘芳 2栋101"]
+
+
+KINDS = "姓名,房号,用户角色\n刘芳,1-101,业主\n毕小飞,1-101,访客\n赵强,1-102,租户\n何静,1-103,保姆"
+
+
+def list_flats(app):
+    return [entry for entry in list_roll(app) if entry[-1].isdigit()]
+
+
+def test_page_asks_about_each_kind_of_person_and_remembers_the_answers(app, worker):
+    page = worker.submit(IMPORT, "/import", pasted=KINDS)
+    assert "共 2 处" in page.text
+    assert page.text.count("“用户角色”为“保姆”的行") == 1
+    asked = {"value_column": ["person_kind"] * 2, "value_from": ["租户", "保姆"]}
+    page = worker.submit(page, "/import", **asked, value_to=["计入", ""])
+    assert "回答这些问题" in page.text
+    page = worker.submit(
+        worker.submit(IMPORT, "/import", pasted=KINDS), "/import", **asked, value_to=["计入", "不计入"]
+    )
+    assert "第 3 行的“用户角色”为“访客”，未计入。" in page.text
+    worker.submit(page, "/confirm")
+    import_list(worker, f"{KINDS}\n郑兰,1-104,租户\n冯雪,1-104,保姆")
+    assert list_flats(app) == ["刘芳 1-101", "赵强 1-102", "郑兰 1-104"]
+
+
+def test_command_takes_the_flags_that_it_prints_for_kinds_and_remembers_them(app, worker, tmp_path):
+    file = tmp_path / "list.csv"
+
+    def run(text, *values):
+        file.write_text(text)
+        with app.test_request_context():
+            flags = [f"--value={each}" for each in values]
+            return CliRunner().invoke(commands.import_roll, [str(file), "--community", PLACE, *flags])
+
+    assert "--value '人员类型:保姆=NEW'  NEW: 计入, 不计入" in run(KINDS).output
+    assert list_flats(app) == []
+    assert run(KINDS, "人员类型:租户=计入", "人员类型:保姆=不计入").exit_code == 0
+    assert run(f"{KINDS}\n郑兰,1-104,租户").exit_code == 0
+    assert list_flats(app) == ["刘芳 1-101", "赵强 1-102", "郑兰 1-104"]
