@@ -157,6 +157,8 @@ class Layout:
     signature: str = ""
     columns: Sequence[SourceColumn] = ()
     has_hidden_rows: bool = False
+    same_as: str = ""
+    """The earlier sheet whose columns, and the choices about them, stand for this one's."""
 
 
 def sign_headings(row: Sequence[Value]) -> str:

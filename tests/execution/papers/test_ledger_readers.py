@@ -146,3 +146,23 @@ def test_the_auditor_sees_what_only_one_side_has_and_the_statement_says_so(appro
     approved.pass_days(1)
     record(approved, paper(approved, "payment", day, 888))
     assert "此后又有付款入账" in client.get(statement).text
+
+
+def test_no_count_is_published_while_a_line_is_unsure_and_the_answer_is_remembered(approved, client):
+    day = approved.today() - timedelta(days=20)
+    record(approved, *(paper(approved, "payment", day, yuan) for yuan in (26_400, 5_000)))
+    statement, page = "/c/FT-LH/2026/money/statement", "/c/FT-LH/2026/batches/compare"
+    listed = f"日期,金额,状态\n{day},26400,已送行\n{day},5000,已作废\n合计,31400,\n"
+    visits = Visits(approved.app, approved.clock)
+    asked = visits.presses("auditor", page, page, 422, pasted=listed)
+    assert "两边一致" not in asked.text
+    token = asked.form(page, frozenset({"token"})).values["token"]
+    visits.sends("auditor", page, 422, token=token)
+    assert "尚未与财务部门的付款清单核对" in client.get(statement).text
+    answer = {"value_column": "status", "value_from": "已送行", "value_to": "计入"}
+    reviewed = {"token": token, "reviewed": "1", **answer}
+    shown = visits.sends("auditor", page, 200, look="1", **reviewed)
+    assert all(words in shown for words in ("状态：已作废", "合计或结转余额", "各列的读取方式"))
+    visits.sends("auditor", page, layout=re.search('name="layout" value="(.*?)"', shown)[1], **reviewed)
+    assert "一致1笔，收款人不同0笔，仅账簿有1笔，仅清单有0笔" in client.get(statement).text
+    assert "已沿用当时的设置" in visits.presses("auditor", page, page, pasted=listed).text

@@ -347,7 +347,7 @@ def test_total_and_carried_balance_rows_are_skipped(change: str, to: str) -> Non
 
 
 def test_undated_line_after_totals_is_reported() -> None:
-    assert faults(PLAIN + "总笔数,2\n,25.00,,96475.00,,,手续费,,A3\n") == {5: statement_csv.BAD_DAY}
+    assert faults(PLAIN + "总笔数,2\n,25.00,,96475.00,,,手续费,,A3\n") == {5: statement_csv.NO_DAY}
 
 
 @pytest.mark.parametrize("both", ["收(付)方", "收（付）方"])

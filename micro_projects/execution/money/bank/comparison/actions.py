@@ -11,7 +11,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name
 from micro_projects.disclosure.log.writer import disclose_about
 from micro_projects.execution.money.bank.comparison import queries
-from micro_projects.execution.money.bank.statements.rules import StatementLine
+from micro_projects.execution.money.bank.comparison.rules import ListLine
 from micro_projects.execution.money.funds.year.account_queries import COMPARED
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
@@ -25,7 +25,7 @@ _RESULT = N_(
 
 
 def record_comparison(
-    by: Actor, cycle: Cycle, lines: Sequence[StatementLine], file_hash: str, now: datetime
+    by: Actor, cycle: Cycle, lines: Sequence[ListLine], file_hash: str, now: datetime
 ) -> None:
     """Compare the list with the year of `cycle`, its first batch, and publish the counts and sums."""
     permit(by, "bank.compare", cycle.place_id, cycle.path)

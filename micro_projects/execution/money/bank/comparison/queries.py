@@ -14,12 +14,11 @@ from micro_projects.execution.money.bank.comparison import rules
 from micro_projects.execution.money.bank.queries import PAID_OUT
 from micro_projects.execution.money.bank.rules import Movement, without_undone
 from micro_projects.execution.money.bank.statements import ledger_queries
-from micro_projects.execution.money.bank.statements.rules import StatementLine
 from micro_projects.extensions import db
 
 
-def compare_year(cycle: Cycle, lines: Sequence[StatementLine]) -> rules.Comparison:
-    """Compare the payments of all the year's batches. A line that another year's project explains is left out."""
+def list_payments(cycle: Cycle) -> list[Movement]:
+    """Return the community's payments and their refunds, of every year."""
     cycles = select(SubjectRow.id).filter_by(kind=Cycle.KIND, place_id=cycle.place_id)
     rows = [
         row
@@ -28,8 +27,12 @@ def compare_year(cycle: Cycle, lines: Sequence[StatementLine]) -> rules.Comparis
         if row.act in (*PAID_OUT, "paper", "reverse", "reclaim") and not row.refund_id
     ]
     names = ledger_queries.load_contractor_indexes({row.subject_id for row in rows})
-    payments = without_undone(ledger_queries.group_into_movements(rows, names, {}))
-    found = rules.compare(payments, lines, name_index)
+    return without_undone(ledger_queries.group_into_movements(rows, names, {}))
+
+
+def compare_year(cycle: Cycle, lines: Sequence[rules.ListLine]) -> rules.Comparison:
+    """Compare the payments of all the year's batches. A line that another year's project explains is left out."""
+    found = rules.compare(list_payments(cycle), lines, name_index)
     codes = {batch.code for batch in list_batches(cycle.place_id, cycle.year)}
 
     def is_of_year(payment: Movement) -> bool:

@@ -4,23 +4,34 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Sequence
+from datetime import date
 from typing import NamedTuple
 
 from micro_projects.execution.money.bank.rules import LATEST, Movement
-from micro_projects.execution.money.bank.statements.rules import StatementLine
 from micro_projects.kernel.money import Money
+
+
+class ListLine(NamedTuple):
+    """A payment (negative) or a refund on the list."""
+
+    sheet: str
+    line: int
+    on: date
+    amount: Money
+    name: str
+    text: str
 
 
 class Comparison(NamedTuple):
     """Payments that both sides have with the same amount and a near day, and those that only one side has."""
 
-    agreed: list[tuple[Movement, StatementLine]]
-    other_payee: list[tuple[Movement, StatementLine]]
+    agreed: list[tuple[Movement, ListLine]]
+    other_payee: list[tuple[Movement, ListLine]]
     only_ledger: list[Movement]
-    only_list: list[StatementLine]
+    only_list: list[ListLine]
 
     @property
-    def differences(self) -> list[Sequence[tuple[Movement | None, StatementLine | None]]]:
+    def differences(self) -> list[Sequence[tuple[Movement | None, ListLine | None]]]:
         """The pairs without a payment, without a line, and with another payee."""
         return [
             [(None, line) for line in self.only_list],
@@ -30,7 +41,7 @@ class Comparison(NamedTuple):
 
 
 def compare(
-    payments: Sequence[Movement], lines: Sequence[StatementLine], index_name: Callable[[str], bytes]
+    payments: Sequence[Movement], lines: Sequence[ListLine], index_name: Callable[[str], bytes]
 ) -> Comparison:
     """Pair each payment with at most one line: first those with its payee or none, and the nearest days first."""
     by_amount: defaultdict[Money, list[int]] = defaultdict(list)

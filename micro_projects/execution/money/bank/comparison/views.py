@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 
@@ -12,11 +13,13 @@ from micro_projects.community.people import pending_files
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.comparison import actions, queries
+from micro_projects.execution.money.bank.comparison.list_columns import PAYMENT_LIST
+from micro_projects.execution.money.bank.comparison.list_questions import build_questions
+from micro_projects.execution.money.bank.comparison.list_reading import read_list
 from micro_projects.execution.money.bank.form_handling import get_permitted_place
 from micro_projects.execution.money.bank.forms import PaymentListForm
-from micro_projects.execution.money.bank.statements import upload_parsing
-from micro_projects.execution.money.bank.statements.columns import STATEMENT
 from micro_projects.execution.money.bank.statements.views import MOST_FAULTS
+from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -24,14 +27,14 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_choices import read_column_choices
 from micro_projects.web.import_feedback import format_faults, note
-from micro_projects.web.import_questions import build_column_questions
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.preview import publish
 
 
 @bp.route("/c/<place>/<int:year>/batches/compare", methods=["GET", "POST"])
 @allow("bank.compare")
 def compare_payments(place: str, year: int) -> ResponseReturnValue:
-    """Read a list and show what only one side has (`look`); then publish the result."""
+    """Read a list, ask what is unsure, and show what only one side has (`look`); then publish the result."""
     area = get_permitted_place(place, "bank.compare")
     cycle = cycle_queries.cycle(place, year)
     form = PaymentListForm()
@@ -41,19 +44,23 @@ def compare_payments(place: str, year: int) -> ResponseReturnValue:
     if "token" not in request.form and not form.validate():
         return render(), 422
     data, token = pending_files.read_upload(form.file, f"payments:{cycle.code}")
-    choices = read_column_choices(STATEMENT)
+    choices = read_column_choices(PAYMENT_LIST)
+    refunds = {payment.amount for payment in queries.list_payments(cycle) if payment.amount > ZERO}
     try:
-        parsed = upload_parsing.read(data, now().astimezone(ZONE).date(), None, None, choices, as_list=True)
+        listed = read_list(data, year, now().astimezone(ZONE).date(), choices, refunds)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return render(token=token, column_questions=build_column_questions(STATEMENT, refused, choices)), 422
-    render = partial(render, token=token, column_questions=build_column_questions(STATEMENT, parsed, choices))
-    if parsed.faults:
-        return render(faults=format_faults(parsed.faults, "")[:MOST_FAULTS]), 422
-    lines = [line for statement in parsed.statements for line in statement.lines]
+        return render(token=token, column_questions=build_questions(refused, choices)), 422
+    render = partial(render, token=token, column_questions=build_questions(listed, choices))
+    if not listed.is_settled:
+        return render(faults=format_faults(listed.faults)[:MOST_FAULTS]), 422
+    lines = listed.sorting.lines
     if request.form.get("look"):
-        return render(found=queries.compare_year(cycle, lines), notes=list(map(note, parsed.notes)))
+        found = queries.compare_year(cycle, lines)
+        return render(found=found, listed=listed, notes=map(note, listed.notes), word_note=note)
     with publish() as at:
         actions.record_comparison(get_actor(), cycle, lines, sha256(data).hexdigest(), at)
+    # Next year's workbook may use the same sheet names for something else.
+    remember_choices(PAYMENT_LIST, replace(choices, sheets={}))
     pending_files.drop(token)
     return redirect(url_for("funds.statement", place=place, year=year), 303)

@@ -80,11 +80,6 @@ _MEMO_HEADINGS = (
 TEXTS = _MEMO_HEADINGS.split()
 SAMPLE = "交易日期,借方金额,贷方金额,余额,对方户名,对方账号,摘要,流水号\r\n"  # zh only
 """A blank CSV template for copying a statement from paper."""
-OF_LIST = {
-    **dict.fromkeys("支付日期 付款日期 拨付日期".split(), "on"),  # zh only
-    **dict.fromkeys("支付金额 付款金额 拨付金额 支出金额 实付金额".split(), "amount"),  # zh only
-}
-"""The headings of a list that has only payments."""
 _KNOWN_HEADINGS = {*TEXTS, *(name for names in COLUMNS.values() for name in names)}
 _OR_PAYER = re.compile("(?<=收)[(（](付)[)）](?=方)")  # zh only
 HEADED_WITHIN = 40

@@ -61,7 +61,7 @@ QUIET = Refusal(
     N_("如该期间确无收支，请填写期初余额和期末余额后重新上传；否则请检查是否选错文件。"),
     422,
 )
-_NO_PAYMENTS = Refusal("no_payments_listed", N_("文件中没有流水记录。"), N_("请检查是否选错文件。"), 422)
+NO_DAY = N_("缺少交易日期。如原为合并单元格，请直接上传网银下载的原文件。")
 BAD_DAY = N_("无法识别交易日期“%(typed)s”。")
 DAY_COUNT = N_("交易日期被表格软件转换为数字“%(typed)s”，请直接上传网银下载的原文件。")
 WHICH_DAY = N_("交易日期“%(typed)s”无法区分月和日，请直接上传网银下载的原文件。")
@@ -130,27 +130,6 @@ def read(
     with offer_layouts(table.layouts):
         result = _parse_table(table, today, opening, closing)
     return replace(result, notes=(*table.notes, *result.notes), unread=table.unread, layouts=table.layouts)
-
-
-def read_payment_list(data: bytes, today: date, told: Mapping[str, str] | None = None) -> ParseResult:
-    """Parse a list of payments. It needs no balances, and a single column of amounts may show payments as positive."""
-    book = read_workbook(data)
-    try:
-        table = columns.find(book, told)
-    except Refused as refused:
-        if refused.refusal is not columns.NO_HEADINGS:
-            raise
-        table = columns.find(book, {**columns.OF_LIST, **(told or {})})
-    body = _skip_footers(_iter_keyed_rows(table), table.day)
-    rows = _strip_minus_signs(_split_by_direction([row for row in body if not _is_remark(row)]), "out")
-    negative = sum(row.cells.get("amount", "").startswith("-") for row in rows)
-    if "way" not in table.places and not {"out", "in"} <= table.places.keys() and 2 * negative < len(rows):
-        rows = [replace(row, cells=row.cells | {"out": row.cells["amount"], "in": ""}) for row in rows]
-    lines, faults = _parse_lines(rows, today)
-    if not lines and not faults:
-        raise Refused(_NO_PAYMENTS, layouts=table.layouts)
-    found = Statement(tuple(lines), ZERO, ZERO, today, today)
-    return ParseResult((found,), tuple(faults), tuple(table.notes), table.unread, table.layouts)
 
 
 def _parse_lines(rows: Sequence[_Row], today: date) -> tuple[list[StatementLine], list[Fault]]:
@@ -226,10 +205,10 @@ def _parse_table(
 
 def _build_fault(row: _Row, error: _InvalidRow) -> Fault:
     """Return a row's fault, as a question if the user can say what a direction or date means."""
-    facts = {"typed": error.typed[:40]} if error.typed else {}
+    facts = {"typed": error.typed[:40]}
     if error.why == NO_WAY:
         return Fault(row.line, NO_WAY, facts, "way", row.cells["way"], ("收入", "支出"))  # zh only
-    key = "on" if error.why in (BAD_DAY, DAY_COUNT, WHICH_DAY) and error.typed else ""
+    key = "on" if error.why in (BAD_DAY, DAY_COUNT, WHICH_DAY) else ""
     return Fault(row.line, error.why, facts, key, error.typed)
 
 
@@ -336,14 +315,14 @@ def _iter_keyed_rows(table: columns.StatementTable) -> Iterator[_Row]:
     usual = next((length for length, count in lengths.most_common(1) if count > 1), 0)
     for number, row in table.rows:
         cells = {column: row[index] if index < len(row) else "" for column, index in table.places.items()}
-        cells |= {column: _normalise_sign(cells[column]) for column in _AMOUNT_COLUMNS if column in cells}
+        cells |= {column: normalise_sign(cells[column]) for column in _AMOUNT_COLUMNS if column in cells}
         memos = dict.fromkeys(row[index] for index in table.texts if index < len(row) and row[index])
         first = next((cell for cell in row if cell), "")
         wide = "1" if _is_split(row, table, usual) else ""
         yield _Row(number, {**cells, "first": first, "wide": wide}, " ".join(memos))
 
 
-def _normalise_sign(text: str) -> str:
+def normalise_sign(text: str) -> str:
     """Rewrite a negative number written with brackets, a trailing minus or another dash to use a leading minus."""
     negative = _NEGATIVE_AMOUNT.fullmatch(cell_types.compact(text))
     return "-" + "".join(negative.groups("")) if negative else text
@@ -454,15 +433,19 @@ def _read_counterparty(
     return (match[1], match[2] or "") if match else (cells["other"], "")
 
 
+def match_day(text: str) -> date | None:
+    """Return the day of a date or time as banks write it, or None."""
+    match = _DAY.fullmatch(normalize("NFKC", text))
+    return _as_date(match) if match else None
+
+
 def _parse_date(text: str, today: date) -> date:
-    match = _DAY.fullmatch(normalised := normalize("NFKC", text))
-    if not match:
-        raise _InvalidRow(cell_types.choose_date_error(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
-    try:
-        year, month, day = (int(part) for part in match.groups() if part)
-        on = date(year, month, day)
-    except ValueError as error:
-        raise _InvalidRow(BAD_DAY, text) from error
+    if not text:
+        raise _InvalidRow(NO_DAY)
+    if (on := match_day(text)) is None:
+        raise _InvalidRow(
+            cell_types.choose_date_error(normalize("NFKC", text), WHICH_DAY, DAY_COUNT, BAD_DAY), text
+        )
     if on > today:
         raise _InvalidRow(LATER, text)
     return on

@@ -25,7 +25,6 @@ from micro_projects.execution.money.bank.statements.rules import (
 )
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
-from micro_projects.tables import html_tables
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,16 +46,9 @@ def read(
     opening: Money | None,
     closing: Money | None,
     told: Mapping[str, str] | None = None,
-    *,
-    as_list: bool = False,
 ) -> ParseResult:
     """Parse an uploaded statement as camt.053 XML or as a table. `told` maps table headings to columns by hand."""
-    start = data[:2000].replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xff\xfe \r\n\t")
-    if start.startswith(b"<") and not html_tables.is_markup(start.decode("latin-1")):
-        return xml.read(data)
-    return (
-        csv.read_payment_list(data, today, told) if as_list else csv.read(data, today, opening, closing, told)
-    )
+    return xml.read(data) if xml.is_xml(data) else csv.read(data, today, opening, closing, told)
 
 
 def prepare(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[PreparedStatement]:

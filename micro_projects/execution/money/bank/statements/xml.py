@@ -23,7 +23,7 @@ from micro_projects.execution.money.bank.statements.xml_parser import Element, p
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.tables import Note
+from micro_projects.tables import Note, html_tables
 from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.rows import Fault
 from micro_projects.tables.workbook import LARGEST, TOO_BIG
@@ -63,6 +63,12 @@ class _InvalidElement(Exception):  # noqa: N818 - becomes a line of the answer
         """`at` is the faulty element, `why` the message and `typed` the offending text."""
         super().__init__(why)
         self.fault = Fault(at.line, why, {"typed": typed[:40]})
+
+
+def is_xml(data: bytes) -> bool:
+    """Return whether a file is XML other than a table saved as a web page."""
+    start = data[:2000].replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xff\xfe \r\n\t")
+    return start.startswith(b"<") and not html_tables.is_markup(start.decode("latin-1"))
 
 
 def read(data: bytes) -> ParseResult:
