@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
-from dataclasses import replace
 from datetime import datetime
 
 from flask_babel import gettext as _
@@ -56,7 +55,7 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
     exceptions = [row for row in list_exceptions(cycle_ids=scope.select_cycles()) if row.at <= at]
     urgent = {row.code for row in exceptions if row.kind == "urgent"}
     headings = [translate_for_export(heading) for heading in AMOUNT_HEADINGS]
-    table = _build_table(scope, _apply_updates(booked[True], at), headings, amounts, urgent)
+    table = _build_table(scope, apply_updates(booked[True], at), headings, amounts, urgent)
     sheets = [Sheet(_("项目台账"), title, note, *table)]
     if booked[False]:
         note = _("金额单位：元。以下数据来自导入的台账，未经本系统核实，不计入资金账目。")
@@ -72,15 +71,12 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
     return sheets
 
 
-def _apply_updates(projects: Sequence[rules.ProjectRow], at: datetime) -> list[rules.ProjectRow]:
-    """Give running projects the state that their page shows: an update can start or pause one."""
-    histories = load_histories(
-        [row.id for row in projects if row.id and row.stage not in ("finished", "terminated")]
-    )
+def apply_updates(projects: Sequence[rules.ProjectRow], at: datetime) -> list[rules.ProjectRow]:
+    """Add what the projects' pages take from updates, which can start, pause or finish the work."""
+    histories = load_histories([row.id for row in projects if row.id])
     day = at.astimezone(ZONE).date()
     return [
-        replace(row, state=histories[row.id or 0].find_situation(row.state, day).get_shown_state(row.state))
-        for row in projects
+        rules.apply_history(row, histories[row.id], day) if row.id in histories else row for row in projects
     ]
 
 
@@ -150,6 +146,9 @@ def _build_table(
             Money.sum(amounts[row.code][column] or ZERO for row in group) for column in range(len(headings))
         ]
 
+    def sum_final(group: Sequence[rules.ProjectRow]) -> Money:
+        return Money.sum(row.final or ZERO for row in group)
+
     # Amounts get only the width that they need, so that the printed page stays legible.
     widths = [
         max(7, *(len(str(amount or ZERO)) + 1 for amount in column))
@@ -161,14 +160,17 @@ def _build_table(
         *((_("立项日期"), 11), (_("验收日期"), 11)),
         *zip(headings, widths, strict=True),
         *((_("报销人"), 8), (_("更正记录"), 9)),
+        *(
+            (_("决算金额"), max(9, len(str(sum_final(projects))) + 1)),
+            (_("实施地点"), 16),
+            (_("计划完成日期"), 11),
+        ),
     ]
 
     def build_total(name: str, label: str, group: Sequence[rules.ProjectRow]) -> Row:
         labels = [name, label, None, _("%(n)d个项目", n=len(group))]
-        return Row(
-            [*labels, *[None] * (LABEL_COLUMNS - len(labels)), *sum_columns(group), None, None],
-            highlighted=True,
-        )
+        labels += [None] * (LABEL_COLUMNS - len(labels))
+        return Row([*labels, *sum_columns(group), None, None, sum_final(group), None, None], highlighted=True)
 
     rows = []
     for subdistrict, group in rules.group_rows(
@@ -194,7 +196,9 @@ def _build_table(
                 project_row.completed_on,
             )
             history = build_history_link(project_row.code) if project_row.is_corrected else None
-            rows.append(Row([*names, *progress, *amounts[project_row.code], project_row.claimant, history]))
+            remarks = (project_row.claimant, history)
+            outline = (project_row.final, project_row.location, project_row.due_on)
+            rows.append(Row([*names, *progress, *amounts[project_row.code], *remarks, *outline]))
         if name:
             rows.append(build_total(name, _("小计"), group))
     if any(area.level == "subdistrict" for area in scope.areas.values()) or scope.place.level != "community":

@@ -95,6 +95,7 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
     return (
         select(Project.id, Project.title, Project.kind, Project.state, Project.approved, Project.born_at)
         .add_columns(Project.simplified, Project.on_paper, SubjectRow.code, SubjectRow.place_id, Cycle.batch)
+        .add_columns(Project.location, Project.proposal_id, Project.planned_on)
         .add_columns(Evaluation.answers, Evaluation.satisfaction)
         .add_columns(SubjectRow.is_corrected, proposal.is_corrected.label("is_proposal_corrected"))
         .add_columns(ImportedProject.imported_at, ImportedProject.approved_on)
@@ -131,6 +132,12 @@ def _build_row(row: Any, state: str, standing: Standing) -> ProjectRow:
         proposed_on=row.handed_in_on or get_local_date(row.proposed_at),
         ratings=row.answers or 0,
         rating_sum=row.satisfaction or 0,
+        location=row.location,
+        proposal_id=row.proposal_id,
+        final=standing.final,
+        due_on=standing.due_on or row.planned_on,
+        # On screen, each milestone is a delivery.
+        done_on=standing.done_on if row.on_paper else standing.accepted_on if accepted else None,
         **(_describe_deals(standing) if standing.balances or standing.party else _NO_DEALS),
     )
 
@@ -145,6 +152,7 @@ def _describe_deals(standing: Standing) -> dict[str, Any]:
         "contracted": Money.sum(balance.signed for balance in in_force) if in_force else None,
         "changes": Money.sum(balance.changes for balance in in_force) if in_force else None,
         "ended": Money.sum(ended) if ended else None,
+        "signed_on": in_force[0].contract.day if in_force and in_force[0].contract else None,
     }
 
 
@@ -171,6 +179,8 @@ def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
             contractor=row.contractor,
             contracted=row.contracted,
             reported_paid=row.paid,
+            location=row.location,
+            done_on=row.finished_on,
         )
         for row in db.session.scalars(query)
     ]
@@ -196,6 +206,17 @@ def load_project_accounts(scope: Scope, at: datetime) -> dict[str, ProjectTotals
         for code, act, source, target, amount in db.session.execute(query)
     )
     return {account.code: account for account in statement.projects}
+
+
+def load_paid_since(scope: Scope, since: datetime, at: datetime) -> dict[int, Money]:
+    """Return what was paid between two times, less refunds, by project id. An import's opening balance is older."""
+    is_payment = LedgerAccount.id == Posting.debit_id
+    query = (
+        select(Posting.subject_id, func.sum(case((is_payment, Posting.amount), else_=-Posting.amount)))
+        .join(LedgerAccount, is_payment | (LedgerAccount.id == Posting.credit_id))
+        .where(LedgerAccount.kind == "paid", Posting.act != "opening", since <= COUNTED_AT)
+    )
+    return _sum_by_project(query, scope, at)
 
 
 def load_recoveries(scope: Scope, at: datetime) -> dict[int, Money]:

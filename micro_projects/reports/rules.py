@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from math import ceil
 from statistics import median
 
 from micro_projects.execution.money.funds.statement.totals import Totals
+from micro_projects.execution.project.updates.rules import History
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, require_found
 
@@ -71,6 +72,18 @@ class ProjectRow:
     """The net change of the contracts in force."""
     ended: Money | None = None
     """What had been agreed under contracts that ended early."""
+    location: str = ""
+    proposal_id: int | None = None
+    final: Money | None = None
+    """The cost in the final account, retention included."""
+    signed_on: date | None = None
+    started_on: date | None = None
+    due_on: date | None = None
+    """The finish that a contract agrees or, failing that, that was announced."""
+    done_on: date | None = None
+    """When the work ended, accepted or not."""
+    progress: str = ""
+    """The updates that head a running project's page."""
 
     @property
     def stage(self) -> str:
@@ -81,6 +94,23 @@ class ProjectRow:
     def days(self) -> int | None:
         """Calendar days from proposal to acceptance, if both are known."""
         return (self.completed_on - self.proposed_on).days if self.completed_on and self.proposed_on else None
+
+
+def apply_history(row: ProjectRow, history: History, day: date) -> ProjectRow:
+    """Return the row with what its updates said by the end of `day`."""
+    starts = (update.day for update in history.list_visible() if update.status == "started")
+    row = replace(row, started_on=next((start for start in starts if start <= day), None))
+    if row.stage in ("finished", "terminated"):
+        return row
+    situation = history.find_situation(row.state, day)
+    finished_on = situation.onset.day if situation.onset and situation.status == "finished" else None
+    return replace(
+        row,
+        state=situation.get_shown_state(row.state),
+        due_on=row.due_on or situation.finishes_on,
+        done_on=row.done_on or finished_on,
+        progress="\n".join(update.text for update in situation.sentences if update.text),
+    )
 
 
 @dataclass(frozen=True, slots=True)

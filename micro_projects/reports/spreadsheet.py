@@ -77,15 +77,26 @@ def write_workbook(sheets: Sequence[Sheet]) -> bytes:
     return to_xlsx_bytes(book)
 
 
+def count_lines(text: str, width: int) -> int:
+    """Return the lines that wrapped text takes in a column. Not every program fits rows when it opens a file."""
+    # In GBK a Chinese character is two bytes, just as it is two columns wide.
+    lengths = (len(line.encode("gbk", "replace")) for line in text.split("\n"))
+    return sum(ceil(length / (width - width % 2 or 1)) or 1 for length in lengths)
+
+
+def write_text(cell: Any, text: str) -> None:
+    cell.value = clean_text(text)
+    cell.data_type = "s"  # openpyxl takes a leading "=" for a formula
+    if text.startswith(("=", "+", "-", "@")):
+        cell.quotePrefix = True  # and so would Excel, once the cell is edited
+
+
 def _estimate_height(row: Row, columns: Sequence[tuple[str, int]]) -> int:
-    """Return the points that a row's wrapped text needs. Not every program fits rows when it opens a file."""
     lines = 1
     for value, (_heading, width) in zip(row.values, columns, strict=False):
         text = value.text if isinstance(value, Link) else value
         if isinstance(text, str):
-            # In GBK a Chinese character is two bytes, just as it is two columns wide.
-            lengths = (len(line.encode("gbk", "replace")) for line in text.split("\n"))
-            lines = max(lines, sum(ceil(length / (width - width % 2 or 1)) or 1 for length in lengths))
+            lines = max(lines, count_lines(text, width))
     return min(lines * LINE_POINTS + 3, MAX_ROW_POINTS)
 
 
@@ -112,10 +123,7 @@ def _fill_cell(cell: Any, value: object, style: str) -> None:
         cell.hyperlink = value.url
         value = value.text
     if isinstance(value, str):
-        cell.value = clean_text(value)
-        cell.data_type = "s"  # openpyxl takes a leading "=" for a formula
-        if value.startswith(("=", "+", "-", "@")):
-            cell.quotePrefix = True  # and so would Excel, once the cell is edited
+        write_text(cell, value)
     elif isinstance(value, Money):
         cell.value = Decimal(value.fen).scaleb(-2)
         cell.number_format = "#,##0.00"

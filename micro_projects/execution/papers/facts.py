@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection
 from typing import Any
 
-from sqlalchemy import ScalarSelect, Select, case, func, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, case, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.audit_trail.models import SubjectRow
@@ -28,14 +28,16 @@ STANDS = (
     .exists()
 )
 """The SQL condition that a paper counts."""
-PUBLIC_PARTY = case(
-    (
-        any_withheld(select_by_id(SubjectRow.place_id, Paper.project_id), ["project.paper"]),
-        redact_column(Paper.party, "project", Paper.project_id, "project.paper", "person"),
-    ),
-    else_=Paper.party,
-)
-"""A paper's supplier or payee, unless the name was redacted."""
+
+
+def select_public(column: Any, part: str = "said") -> ColumnElement[str]:
+    """Select a text of the outer `Paper` or of its line, unless it was redacted. A name's `part` is "person"."""
+    may_be_redacted = any_withheld(select_by_id(SubjectRow.place_id, Paper.project_id), ["project.paper"])
+    redacted = redact_column(column, "project", Paper.project_id, "project.paper", part)
+    return case((may_be_redacted, redacted), else_=column)
+
+
+PUBLIC_PARTY = select_public(Paper.party, "person")
 
 
 def build_source() -> Source:

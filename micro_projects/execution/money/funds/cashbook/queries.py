@@ -168,6 +168,7 @@ def _build_entry(
         typed.first,
         fact.party or parties.get(fact.deal, ""),
         corrected_on=typed.corrected,
+        paper_id=fact.paper_id,
     )
 
 

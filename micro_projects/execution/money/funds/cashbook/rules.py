@@ -50,6 +50,7 @@ class Entry(NamedTuple):
     """Of an instalment."""
     corrected_on: date | None = None
     """When its paper was last replaced. `entered_on` stays the day of the first."""
+    paper_id: int | None = None
 
     @property
     def receipt(self) -> Money | None:
