@@ -34,7 +34,8 @@ SHARED_TABLES = frozenset(
 """What a district has once, or what is figured anew for each copy."""
 PERMANENT_TABLES = frozenset(
     "place place_map person person_key person_secret account role_holding roll_entry council_seat "
-    "council_member interest paying_account policy_acceptance hold_policy form_template".split()
+    "council_member interest paying_account policy_acceptance hold_policy form_template office_table "
+    "office_table_cell".split()
 )
 """What a community has once, whatever the year."""
 LOOSE = {

@@ -98,7 +98,7 @@ def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
         .add_columns(Project.location, Project.proposal_id, Project.planned_on)
         .add_columns(Evaluation.answers, Evaluation.satisfaction)
         .add_columns(SubjectRow.is_corrected, proposal.is_corrected.label("is_proposal_corrected"))
-        .add_columns(ImportedProject.imported_at, ImportedProject.approved_on)
+        .add_columns(ImportedProject.imported_at, ImportedProject.approved_on, ImportedProject.stage)
         .add_columns(
             case((Project.state_since > at, next_transition.scalar_subquery())).label("next_transition"),
             proposed.label("proposed_at"),
@@ -133,6 +133,7 @@ def _build_row(row: Any, state: str, standing: Standing) -> ProjectRow:
         ratings=row.answers or 0,
         rating_sum=row.satisfaction or 0,
         location=row.location,
+        imported_stage=row.stage or "",
         proposal_id=row.proposal_id,
         final=standing.final,
         due_on=standing.due_on or row.planned_on,

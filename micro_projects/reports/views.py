@@ -20,6 +20,8 @@ from micro_projects.reports.compliance import rules as compliance_rules
 from micro_projects.reports.compliance.cache import load_recent_report
 from micro_projects.reports.compliance.export import describe_days, summarise
 from micro_projects.reports.idle_batches import list_idle_batches
+from micro_projects.reports.office_tables.period import Period
+from micro_projects.reports.office_tables.queries import list_tables
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
@@ -32,19 +34,19 @@ PAGE_SIZE = 50
 @bp.get("/reports")
 @allow("reports.read")
 def open_overview() -> ResponseReturnValue:
-    return _redirect_to_latest("reports.show_overview", find_own_area())
+    return redirect_to_latest("reports.show_overview", find_own_area())
 
 
 @bp.get("/reports/<place>")
 @allow("reports.read")
 def open_area_overview(place: str) -> ResponseReturnValue:
-    return _redirect_to_latest("reports.show_overview", place_queries.place(place))
+    return redirect_to_latest("reports.show_overview", place_queries.place(place))
 
 
 @bp.get("/reports/disclosures")
 @allow("reports.read")
 def open_compliance() -> ResponseReturnValue:
-    return _redirect_to_latest("reports.show_compliance", find_own_area(), needs_projects=True)
+    return redirect_to_latest("reports.show_compliance", find_own_area(), needs_projects=True)
 
 
 def find_own_area() -> Place:
@@ -56,7 +58,7 @@ def find_own_area() -> Place:
     return require_found(place_queries.district(), rules.NO_REPORT)
 
 
-def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> ResponseReturnValue:
+def redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> ResponseReturnValue:
     years = load_years(place)
     year = max(
         years,
@@ -121,6 +123,7 @@ def show_compliance(place: str, year: int) -> str:
 def _render_report(template: str, scope: Scope, computed_at: datetime | None = None, **context: Any) -> str:
     at = now()
     actor = get_actor_or_none()
+    may_download_tables = may(actor, "reports.download_table", scope.place.id, scope.place.path)
     return render_template(
         template,
         scope=scope,
@@ -129,6 +132,8 @@ def _render_report(template: str, scope: Scope, computed_at: datetime | None = N
         months=rules.list_months(scope.year, at.astimezone(ZONE).date()),
         may_download_dossiers=scope.place.level == "community"
         and may(actor, "reports.download_attachments", scope.place.id, scope.place.path),
+        office_tables=list_tables(scope.place) if may_download_tables else None,
+        usual_period=Period.parse("", scope.year, at),
         is_auditor=actor is not None and actor.holds(frozenset({"auditor"}), scope.place.path),
         now=computed_at or at,
         **context,
