@@ -38,6 +38,7 @@ nav:
           - procedure/papers.md
           - procedure/matching.md
           - procedure/claims.md
+          - procedure/office-tables.md
           - procedure/execution.md
           - procedure/kinds.md
           - procedure/activities.md
@@ -76,6 +77,7 @@ nav:
           - procedure/papers.zh-CN.md
           - procedure/matching.zh-CN.md
           - procedure/claims.zh-CN.md
+          - procedure/office-tables.zh-CN.md
           - procedure/execution.zh-CN.md
           - procedure/kinds.zh-CN.md
           - procedure/activities.zh-CN.md

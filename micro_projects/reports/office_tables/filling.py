@@ -15,7 +15,7 @@ from micro_projects.reports.office_tables.grid import list_column_dimensions, re
 from micro_projects.reports.office_tables.layout import list_spans
 from micro_projects.reports.office_tables.meanings import UNITS
 from micro_projects.reports.office_tables.opening import open_workbook
-from micro_projects.reports.office_tables.setup import Setup
+from micro_projects.reports.office_tables.setup import Column, Setup
 from micro_projects.reports.office_tables.stacking import Stack, iter_margin_texts, name_cell
 from micro_projects.reports.spreadsheet import MAX_ROW_POINTS, count_lines, write_text
 from micro_projects.tables.reproducible_output import pin_timestamps
@@ -91,7 +91,7 @@ class _Writer:
                 stack.source.cell(self._models[0], index).number_format,
                 column,
                 meaning,
-                [cells.get(index) for cells in all_cells],
+                [cells.get(other) for other in _list_alike(column, setup) for cells in all_cells],
                 rounds=index in rounded or bool(rounded & formulas.list_inputs(column.formula)),
             )
             for index, (column, meaning) in self._filled.items()
@@ -164,6 +164,15 @@ class _Writer:
             size = source.cell(self._models[0], span.start).font.sz or _DEFAULT_FONT_SIZE
             room[span.start] = max(int(2 * (points - 2) / size), 2), size
         return room
+
+
+def _list_alike(column: Column, setup: Setup) -> list[int]:
+    """Return the columns that get the same decimals as this one: all amounts in its unit."""
+    return [
+        other.index
+        for other in setup.columns
+        if other is column or (column.unit and other.unit == column.unit)
+    ]
 
 
 def _save(book: Any, results: Mapping[str, Value]) -> bytes:

@@ -64,7 +64,7 @@ def test_a_blank_table_is_filled_to_the_fen_in_its_own_layout_and_words(ramp, st
     assert rows[7][9] == f"填报日期：2026年{today.month}月{today.day}日"
     assert rows[8][0].startswith("注：每月25日前")
     assert (sheet["E7"].value, sheet["I6"].value) == ("=SUM(E5:E6)", '=IF(E6=0,"",H6/E6)')
-    assert (sheet["E5"].number_format, sheet["F5"].number_format) == ("#,##0.000000", "#,##0.00")
+    assert {sheet[cell].number_format for cell in ("E5", "F5", "H7")} == {"#,##0.000000"}
     assert sheet["C6"].data_type == "s"
     assert {"A1:L1", "G3:I3", "A7:D7", "J8:L8"} <= set(map(str, sheet.merged_cells.ranges))
     assert all(cell.border.left.style for cell in sheet[6])
