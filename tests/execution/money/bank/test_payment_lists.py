@@ -214,6 +214,10 @@ def test_rival_amounts_are_a_question(rival):
     assert list_lines(read(text, columns={"支付金额": "", rival: "out"})) == BOTH
 
 
+def test_point_that_may_separate_thousands_is_a_fault():
+    assert [fault.value for fault in read(PLAIN.replace("9100", "9.100")).faults] == ["9.100"]
+
+
 def test_day_without_a_year_is_a_question():
     text = "日期,金额\n5月10日,9100\n5月22日,18600"
     assert {fault.why for fault in read(text).faults} == {list_rows.NO_YEAR}

@@ -24,6 +24,8 @@ NOT_NUMBER = N_("“%(column)s”中的“%(typed)s”不是有效的年、月�
 MONEY = ("out", "in", "debit", "credit", "amount")
 
 _MONTH_AND_DAY = re.compile(r"(\d{1,2})月(\d{1,2})[日号]?")  # zh only
+_THOUSANDS_POINT = re.compile(r"-?[1-9]\d{0,2}\.\d{3}")
+"""9.100 may be 9,100 from a spreadsheet in another language."""
 _MARKS = {
     OUT: "支出 支 付 出 付款 支付 转出 汇出 付出 支取 取出 取款 出账 减少 往账 -",  # zh only
     IN: "收入 收 入 进 收款 转入 汇入 存入 存款 入账 进账 增加 来账 +",  # zh only
@@ -67,6 +69,8 @@ def _read_number(typed: str) -> int:
 
 def _read_amount(value: Value, column_format: ColumnFormat) -> Money | None:
     cell = csv.normalise_sign(as_text(value)) if isinstance(value, str) else value
+    if isinstance(cell, str) and _THOUSANDS_POINT.fullmatch(cell) and "万" not in column_format.heading:  # zh only
+        raise CellError(cell_types.NOT_AMOUNT, cell)
     return cell_types.money(cell, column_format.heading) if cell != "" else None
 
 
