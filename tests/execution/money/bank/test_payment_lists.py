@@ -155,6 +155,12 @@ def test_unsure_line_is_asked_about(text, why):
     assert answer(text, why, LEAVE_OUT) == BOTH
 
 
+def test_side_that_only_some_lines_proved_is_asked_once_all_are_read():
+    text = "日期,借方,贷方,状态\n2028-04-03,80000,,正常\n2028-05-10,,9100,已送行"
+    sent_back = {doubt.label: side for doubt, side in read(text).sorting.answers.items()}
+    assert not read(text, meanings={LINES: sent_back, "status": {"已送行": COUNT}}).is_settled
+
+
 def hide(sheet):
     sheet.row_dimensions[3].hidden = True
 

@@ -65,9 +65,9 @@ _ACCOUNTING_PAIRS = ((DEBIT, CREDIT), (MINUS, PLUS))
 """The side on which a bank pays comes first."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Entry:
-    """A line as it is written: `amount` has its own sign, and stands on `side`."""
+    """A line as it is written: `amount` has its own sign, and stands on `side`. Lines that look alike stay two."""
 
     sheet: str
     line: int
@@ -178,7 +178,8 @@ class _Sorter:
             proven = pair[1] if lowering == {pair[1]} and counts[pair[1]] > counts[pair[0]] else ""
         if proven == PLUS and len(counts) == 1:
             return proven
-        return self._ask(Doubt(WHICH_SIDE, "", pair), None, proven)
+        # The form sends a proven answer back. It lapses if lines that were faulty until then undo the proof.
+        return self._ask(Doubt(WHICH_SIDE, proven, pair), None, proven)
 
     def _fill_days(self) -> dict[Entry, date | None]:
         """Return each line's day, or else that of the line above it."""
@@ -257,7 +258,9 @@ def _doubt_payment(
     signs = (is_sum, bool(TOTAL_WORDS.search(entry.text)), not (entry.name and entry.text))
     if sum(signs) > 1 or TOTAL_WORDS.search(entry.name):
         doubts.append(Doubt(LIKE_TOTAL, entry.words, either))
-    is_like_income = _INCOME.search(f"{entry.text} {entry.remarks} {entry.sheet}") or _FUNDER.search(entry.name)
+    is_like_income = _INCOME.search(f"{entry.text} {entry.remarks} {entry.sheet}") or _FUNDER.search(
+        entry.name
+    )
     if (is_like_income and not shows_income) or raises_balance:
         doubts.append(Doubt(LIKE_INCOME, entry.words, (PAYMENT, REFUND, LEAVE_OUT)))
     if copied_sheet is not None:

@@ -69,7 +69,9 @@ def _read_number(typed: str) -> int:
 
 def _read_amount(value: Value, column_format: ColumnFormat) -> Money | None:
     cell = csv.normalise_sign(as_text(value)) if isinstance(value, str) else value
-    if isinstance(cell, str) and _THOUSANDS_POINT.fullmatch(cell) and "万" not in column_format.heading:  # zh only
+    if (
+        isinstance(cell, str) and _THOUSANDS_POINT.fullmatch(cell) and "万" not in column_format.heading
+    ):  # zh only
         raise CellError(cell_types.NOT_AMOUNT, cell)
     return cell_types.money(cell, column_format.heading) if cell != "" else None
 
@@ -130,13 +132,16 @@ PAYMENT_LIST = Table(
             "支付状态",
             sort_rows(
                 "已支付 已付 已付款 已拨付 已清算 已到账 已入账 已记账 支付成功 交易成功 成功 正常 已完成 paid",
-                "已作废 作废 已撤销 已取消 已驳回 支付失败 交易失败 失败 未支付 未付 未付款 待支付 待付款 void cancelled",
+                "已作废 作废 已撤销 已取消 已驳回 支付失败 交易失败 失败 "
+                "未支付 未付 未付款 待支付 待付款 void cancelled",
                 asks_blank=True,
             ),
             "付款状态 拨付状态 交易状态",
         ),
         # One office pays for many communities, and may send them all the same list.
-        Column("area", "社区", sort_rows("", "", asks_blank=True), "所属社区 社区名称 村 村名 村居 村社区 行政村"),
+        Column(
+            "area", "社区", sort_rows("", "", asks_blank=True), "所属社区 社区名称 村 村名 村居 村社区 行政村"
+        ),
         Column("year", "年", _NUMBER),
         Column("month", "月", _NUMBER, "月份"),
         Column("day", "日", _NUMBER),

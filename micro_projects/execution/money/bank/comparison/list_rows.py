@@ -19,7 +19,7 @@ from micro_projects.tables import Note, reading
 from micro_projects.tables.choices import READ
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.headings import Headings
-from micro_projects.tables.row_kinds import LeftOut
+from micro_projects.tables.row_kinds import COUNT, LeftOut
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.workbook import STRUCK, Value
 
@@ -66,7 +66,9 @@ def read_sheet(found: Headings, year: int, today: date) -> SheetRows:
     parsed = reading.read_records(shown, PAYMENT_LIST, {index: {} for index in sections})
     result.faults += parsed.faults
     result.voided = parsed.left_out
-    result.notes = [note for note in parsed.notes if note.why in _KEPT_NOTES]
+    result.notes = [
+        note for note in parsed.notes if note.why in _KEPT_NOTES and note.facts.get("meant") != COUNT
+    ]
     for voided in parsed.left_out:
         facts = {"column": parsed.written[voided.key], "typed": voided.value}
         result.passed[voided.line] = Note(_VOIDED, facts)
