@@ -53,10 +53,10 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
     return rows
 
 
-def fill_district(folder: Path, home: Path) -> int:
+def fill_district(folder: Path, home: Path, size: Size = SIZE) -> int:
     """Fill the district and return its number of projects."""
     home.mkdir()
-    fill(Databases(folder), folder, home, SIZE)
+    fill(Databases(folder), folder, home, size)
     with without_triggers(home) as connection:
         connection.execute("UPDATE cycle SET batch = 2026 - year, year = 2025 WHERE year < 2026")
         return connection.execute("SELECT count(*) FROM project").fetchone()[0]
