@@ -60,7 +60,9 @@ def measure_tables(folder: Path, home: Path) -> list[list[object]]:
                 fetch, client, f"/reports/{place}/2025/tables/{table_id}.xlsx?month={now:%Y-%m}"
             )
             ledger = partial(fetch, client, f"/reports/{place}/2025/ledger.xlsx")
-            own, baseline, setup = measure_cpu_in_turns(download, ledger, partial(upload, client, body))
+            own, baseline, setup = measure_cpu_in_turns(
+                download, ledger, partial(upload, client, body), runs=7
+            )
             times = [round(times.median * 1000) for times in (own, baseline, setup)]
             rows.append(
                 [name, place, read_sheet(download()).max_row, *times, f"{own.median / baseline.median:.2f}"]

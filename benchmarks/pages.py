@@ -146,10 +146,10 @@ def make_template_renderer(app: Flask, client: FlaskClient, path: str) -> Callab
     return fill
 
 
-def measure_cpu_in_turns(*works: Callable[[], object]) -> list[Times]:
+def measure_cpu_in_turns(*works: Callable[[], object], runs: int = RUNS) -> list[Times]:
     """CPU of several things, one after the other in each turn."""
     taken: list[list[float]] = [[] for _ in works]
-    for turn in range(WARM_UP + RUNS):
+    for turn in range(WARM_UP + runs):
         for work, into in zip(works, taken, strict=True):
             start = time.process_time()
             work()

@@ -54,6 +54,7 @@ BY_NAME = (
     "first_page",
     "large_acts_postgresql",
     "memory_cap",
+    "office_tables",
     "office_work",
     "piles",
     "reports",

@@ -71,9 +71,15 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
     return sheets
 
 
-def apply_updates(projects: Sequence[rules.ProjectRow], at: datetime) -> list[rules.ProjectRow]:
-    """Add what the projects' pages take from updates, which can start, pause or finish the work."""
-    histories = load_histories([row.id for row in projects if row.id])
+def apply_updates(
+    projects: Sequence[rules.ProjectRow], at: datetime, *, with_ended: bool = False
+) -> list[rules.ProjectRow]:
+    """Add what the projects' pages take from updates, which can start, pause or finish the work.
+
+    Projects that have ended take only the day of their start, and only `with_ended`.
+    """
+    skipped = () if with_ended else ("finished", "terminated")
+    histories = load_histories([row.id for row in projects if row.id and row.stage not in skipped])
     day = at.astimezone(ZONE).date()
     return [
         rules.apply_history(row, histories[row.id], day) if row.id in histories else row for row in projects

@@ -130,7 +130,7 @@ def _convert(setup: Setup, column: Column, record: Record, serial: int) -> Value
         return text or None if number is None else number
     value = record.values.get(column.meaning)
     if column.meaning in VOCABULARIES:
-        return setup.words[str(value)]
+        return setup.words.get(str(value))
     return _scale(value, column) if isinstance(value, Money) else None if value == "" else value
 
 

@@ -205,7 +205,10 @@ def _declare_fields(survey: Survey) -> tuple[dict[str, Field], dict[str, object]
             proposals[f"word_{value}"] = words.get(value, ours)
     for text in survey.texts:
         label = _describe_position(text.key)
-        fields[f"text_{text.key}"] = RowsField(label, [at_most(2_000), _reject_unknown_placeholders])
+        presence = [required()] if text.key in survey.fixed_texts else []  # a column needs its heading
+        fields[f"text_{text.key}"] = RowsField(
+            label, [*presence, at_most(2_000), _reject_unknown_placeholders]
+        )
         proposals[f"text_{text.key}"] = text.proposed
         if text.proposed != text.original:
             fields[f"keep_{text.key}"] = BooleanField(_("保留原文"), description=text.original)

@@ -1,7 +1,6 @@
 """Open an uploaded workbook within limits, leaving behind whatever is not cells, formats and print set-up."""
 
 import re
-import warnings
 import zlib
 from collections.abc import Iterator
 from io import BytesIO
@@ -49,7 +48,7 @@ def open_workbook(body: bytes) -> Opened:
 
     require(len(body) <= MOST_BYTES, refusals.TOO_BIG)
     try:
-        with ZipFile(BytesIO(body)) as archive, warnings.catch_warnings(action="ignore"):
+        with ZipFile(BytesIO(body)) as archive:
             book = load_workbook(_reduce(archive), keep_links=False, rich_text=True)
             opened = Opened(book, {name: [] for name in book.sheetnames}, {})
             for name, drawing in _list_drawings(archive):

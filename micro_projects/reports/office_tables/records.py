@@ -73,7 +73,8 @@ def _describe_area(scope: Scope, place_id: int) -> Values:
 
 def _list_projects(scope: Scope, period: Period, meanings: Collection[str]) -> Iterator[Record]:
     """Unlike the ledger, this keeps imported projects among the others: an office wants one list."""
-    projects = apply_updates(queries.list_projects(scope, period.at), period.at)
+    needs_starts = bool({"started_on", "is_started"} & {*meanings})
+    projects = apply_updates(queries.list_projects(scope, period.at), period.at, with_ended=needs_starts)
     accounts = queries.load_project_accounts(scope, period.at)
     paid_in = {
         months: queries.load_paid_since(scope, period.find_start(months), period.at)

@@ -180,7 +180,7 @@ class Survey:
         found = islice(self._iter_texts(), MOST_TEXTS)
         return [text._replace(proposed=text.original) if self.is_stored else text for text in found]
 
-    @property
+    @cached_property
     def fixed_texts(self) -> dict[str, str]:
         """The headings and page numbers, by key."""
         numbers = ((key, part.text) for key, part in iter_margin_texts(self.sheet) if part.text)

@@ -37,6 +37,7 @@ _PERIODS = (
     ),  # zh only
     (rf"(?:[一二三四1-4]|(?<=第){_GAP}+)季度", "{{季度}}季度"),  # zh only
 )
+_ONLY_PERIOD = re.compile(r"(\{\{\w+\}\}|[\s截至止到年月度份第季底末1()（）—~～-])*")  # zh only
 _SPREAD_LABEL = r"(?:[制填表报审核批复负责联系经办电日单] +)+\w"  # zh only
 _LABEL = re.compile(rf"((?:{_SPREAD_LABEL}|[^\s:：\d，。；;]{{1,16}}) *[:：])")
 _ROLES = (
@@ -142,11 +143,7 @@ def propose(
     start, *parts = _LABEL.split(text)
     if start.strip():
         dated = replace_periods(start)
-        if dated != start and not re.sub(
-            r"\{\{.*?\}\}|[\s截至止到年月度份第季底末1()（）—~～-]",
-            "",
-            dated,  # zh only
-        ):  # zh only
+        if dated != start and _ONLY_PERIOD.fullmatch(dated):
             start = dated if is_above else re.sub(r"\d+", "    ", start)
         elif old_values:
             start = ""

@@ -10,7 +10,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.export_views import send_export
 from micro_projects.reports.office_tables import actions, queries, texts
@@ -18,9 +18,9 @@ from micro_projects.reports.office_tables.forms import UploadForm, build_typing_
 from micro_projects.reports.office_tables.period import Period, list_months
 from micro_projects.reports.office_tables.queries import Filing
 from micro_projects.reports.scope import Scope, load_scope, load_years
-from micro_projects.reports.views import redirect_to_latest
+from micro_projects.reports.views import find_own_area, redirect_to_latest
 from micro_projects.web import paging
-from micro_projects.web.access import NOT_ALLOWED, allow, may, permit
+from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -34,12 +34,13 @@ _FIELDS_ON_PAGE = 120
 @bp.get("/reports/tables")
 @allow("reports.download_table")
 def open_tables() -> ResponseReturnValue:
-    """Go to the tables of the widest area in which the user has an office."""
-    actor = get_actor()
-    own = [row for row in actor.holdings if may(actor, "reports.download_table", row.place_id, row.path)]
-    places = (place_queries.by_id(row.place_id) for row in sorted(own, key=lambda row: row.path.count("/")))
-    place = require_found(next((place for place in places if place.level != "grid"), None), NOT_ALLOWED)
-    return redirect_to_latest("reports.list_tables", place, needs_projects=True)
+    return redirect_to_latest("reports.list_tables", find_own_area(), needs_projects=True)
+
+
+@bp.get("/reports/<place>/tables")
+@allow("reports.download_table")
+def open_area_tables(place: str) -> ResponseReturnValue:
+    return redirect_to_latest("reports.list_tables", place_queries.place(place), needs_projects=True)
 
 
 @bp.get(TABLES)
