@@ -137,8 +137,7 @@ def _build_row(row: Any, state: str, standing: Standing) -> ProjectRow:
         proposal_id=row.proposal_id,
         final=standing.final,
         due_on=standing.due_on or row.planned_on,
-        # On screen, each milestone is a delivery.
-        done_on=standing.done_on if row.on_paper else standing.accepted_on if accepted else None,
+        done_on=standing.done_on,
         **(_describe_deals(standing) if standing.balances or standing.party else _NO_DEALS),
     )
 
@@ -157,12 +156,12 @@ def _describe_deals(standing: Standing) -> dict[str, Any]:
     }
 
 
-def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
-    """Return the year's imported projects that were outside this system's accounts at the time `at`."""
+def list_imported(scope: Scope, at: datetime, *, later: bool = False) -> list[ProjectRow]:
+    """Return the year's imported projects that were outside the accounts at the time `at`, or were imported `later`."""
     query = select(ImportedProject).where(
         ImportedProject.place_id.in_(place_queries.ids_below(scope.place.path)),
         ImportedProject.year == scope.year,
-        ImportedProject.imported_at <= at,
+        ImportedProject.imported_at > at if later else ImportedProject.imported_at <= at,
         ImportedProject.withdrawn_at.is_(None),
         or_(ImportedProject.project_id.is_(None), ImportedProject.confirmed_at > at),
     )
@@ -182,6 +181,7 @@ def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
             reported_paid=row.paid,
             location=row.location,
             done_on=row.finished_on,
+            imported_on=get_local_date(row.imported_at),
         )
         for row in db.session.scalars(query)
     ]

@@ -74,6 +74,7 @@ class ProjectRow:
     """What had been agreed under contracts that ended early."""
     location: str = ""
     proposal_id: int | None = None
+    imported_on: date | None = None
     imported_stage: str = ""
     """How far it was when it entered the accounts from an imported ledger."""
     final: Money | None = None

@@ -94,9 +94,13 @@ def _list_work() -> list[Source]:
     later = aliased(Acceptance)
     is_latest = ~exists().where(later.project_id == Acceptance.project_id, later.number > Acceptance.number)
     is_cosigned, is_confirmed = Acceptance.cosigned_at.is_not(None), Acceptance.confirmed_at.is_not(None)
-    delivery = select_row(
-        Milestone.project_id, "delivery", at=func.coalesce(Milestone.done_at, Milestone.delivered_at)
+    following, done_at = aliased(Milestone), func.coalesce(Milestone.done_at, Milestone.delivered_at)
+    leaves_work = exists().where(
+        following.project_id == Milestone.project_id,
+        (following.state == "planned") | (func.coalesce(following.done_at, following.delivered_at) > done_at),
+        following.state != "dropped",
     )
+    delivery = select_row(Milestone.project_id, "delivery", at=done_at, is_partial=leaves_work)
     visit = select_row(
         Milestone.project_id,
         "inspection",

@@ -25,6 +25,8 @@ def save_table(
 ) -> None:
     """Add an emptied table to an area or, given the id of one of its own, replace that and keep what was typed."""
     permit(by, "reports.set_up_table", owner.id, owner.path)
+    others = (table for table in queries.list_tables(owner) if table.id != table_id)
+    require(all(other.name != name for other in others), refusals.SAME_NAME)
     if table_id:
         table = _get_own_table(owner, table_id)
     else:
@@ -52,7 +54,7 @@ def save_typed(
     """Keep those of the texts, for rows of the scope, that differ from what holds in the month."""
     permit(by, "reports.type_in_table", scope.place.id, scope.place.path)
     held = queries.load_typed(queries.get_table(scope.place, table_id).id, scope, month)
-    changed = {key: text for key, text in texts.items() if text != held.get(key, "")}
+    changed = {key: text for key, text in texts.items() if text != (held[key].text if key in held else "")}
     for (place_id, row_key, heading), text in changed.items():
         where = {"place_id": place_id, "row_key": row_key, "heading": heading, "month": month}
         db.session.merge(TypedCell(table_id=table_id, **where, text=text, by_id=by.id, at=now))

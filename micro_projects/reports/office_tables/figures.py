@@ -8,9 +8,11 @@ from graphlib import TopologicalSorter
 from typing import NamedTuple
 
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.money_words import in_words
 from micro_projects.reports.office_tables import formulas
 from micro_projects.reports.office_tables.meanings import TYPED, UNITS, VOCABULARIES, Meaning
 from micro_projects.reports.office_tables.setup import Column, Setup
+from micro_projects.tables.choices import letter
 
 type Value = str | int | Decimal | date | None
 type Cells = dict[int, Value]
@@ -64,7 +66,9 @@ def compute_total(setup: Setup, records: Sequence[Record], rows: Sequence[Cells]
         values = [row[column.index] for row in rows]
         numbers = [value for value in values if isinstance(value, Decimal)]
         # A zero under a column that nobody has typed would be a statement.
-        if is_added(column, meaning) and (numbers or meaning.kind == "money"):
+        if is_added(column, meaning) and (
+            numbers or meaning.kind == "money" or (column.meaning == "formula" and not rows)
+        ):
             total[column.index] = sum(numbers, Decimal(0))
         elif column.meaning == "paid_rate":
             total[column.index] = compute_rate(_add(records, "paid"), _add(records, "approved"))
@@ -72,6 +76,21 @@ def compute_total(setup: Setup, records: Sequence[Record], rows: Sequence[Cells]
         if formulas.is_ratio(column.formula):
             total[column.index] = formulas.compute(column.formula, total)
     return total
+
+
+def describe_totals(setup: Setup, total: Cells) -> dict[str, str]:
+    """Return the values of the placeholders for each column's total, in figures and in capitals."""
+    values = {}
+    for column in setup.columns:
+        name, figure = letter(column.index - 1), total.get(column.index)
+        if isinstance(figure, Decimal):
+            values[f"{name}列合计"] = (
+                f"{figure:,.{max(_count_decimals(figure), 2 * bool(column.unit))}f}"  # zh only
+            )
+            if column.unit:
+                amount = Money(int(figure.scaleb(-UNITS[column.unit].exponent)))
+                values[f"{name}列大写"] = "负" * (amount < ZERO) + in_words(Money(abs(amount.fen)))  # zh only
+    return values
 
 
 def compute_balance(setup: Setup, records: Sequence[Record]) -> Cells:
@@ -101,6 +120,8 @@ def choose_format(
     if not (meaning.needs_unit or column.meaning in ("formula", "typed_number", "count")):
         return "General"
     digits = re.search(r"0(?:\.(0+))?", own.partition(";")[0]) if "%" not in own else None
+    if not digits and column.meaning in ("typed_number", "count"):
+        return "General"
     shown = len(digits[1] or "") if digits else 2 * (meaning.needs_unit or is_ratio)
     needed = max((_count_decimals(value) for value in values if isinstance(value, Decimal)), default=0)
     if needed > shown and not (rounds or is_ratio):

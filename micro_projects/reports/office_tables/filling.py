@@ -49,7 +49,9 @@ def fill(
         summaries["cumulative"] = (
             figures.compute_total(setup, records, figures.compute_rows(setup, records)) | closing
         )
-    values = {**values, "条数": str(len(listed))}  # zh only
+    done = sum(record.values.get("tick_done") is not None for record in listed)
+    values = {**values, "条数": str(len(listed)), "完工数": str(done)}  # zh only
+    values |= figures.describe_totals(setup, summaries["total"])
     stack = Stack(source, read_grid(source), setup.layout, max(len(rows), 1))
     stack.copy_frame(_fill_texts(stack, values))
     writer = _Writer(stack, setup, [*rows, *summaries.values()])

@@ -23,9 +23,16 @@ from wtforms.validators import NumberRange, Optional, ValidationError
 
 from micro_projects.reports.office_tables import texts
 from micro_projects.reports.office_tables.figures import parse_number
-from micro_projects.reports.office_tables.grid import Grid
+from micro_projects.reports.office_tables.grid import LONGEST_TEXT, Grid
 from micro_projects.reports.office_tables.layout import SUMMARIES, Layout, find_columns
-from micro_projects.reports.office_tables.meanings import LISTINGS, UNITS, VOCABULARIES, list_meanings
+from micro_projects.reports.office_tables.meanings import (
+    LISTINGS,
+    UNITS,
+    VOCABULARIES,
+    find_column_unit,
+    find_unit,
+    list_meanings,
+)
 from micro_projects.reports.office_tables.opening import MOST_ROWS
 from micro_projects.reports.office_tables.queries import CellKey
 from micro_projects.reports.office_tables.setup import Column, Setup
@@ -114,10 +121,20 @@ class SetupForm(RowsForm):
         is_valid = super().validate(extra_validators)
         is_valid = self.read_layout(self.survey.grid) is not None and is_valid
         meanings = list_meanings(self.survey.listing)
+        for_all = find_unit(" ".join(self.read_texts().values()))
         for column in self.survey.columns:
             meaning, unit = meanings.get(self[f"meaning_{column.index}"].data), self[f"unit_{column.index}"]
             if meaning and meaning.needs_unit and not unit.data:
                 unit.errors, is_valid = [_("表上没有写明，请选择金额单位。")], False
+            elif meaning and meaning.needs_unit:
+                stated = find_column_unit(self.survey.headings[column.index]) or for_all * (
+                    meaning.kind == "money"
+                )
+                if not unit.data.startswith(stated):
+                    unit.errors, is_valid = (
+                        [_("与表上写明的单位不符。确实不同的，请在这一列的表头写明单位。")],
+                        False,
+                    )
         if is_valid and not self.is_reviewed:
             self.form_errors.append(_("已按您的修改重新识别。请再核对各列和表外的文字，然后保存。"))
         return is_valid and self.is_reviewed
@@ -135,7 +152,14 @@ class SetupForm(RowsForm):
             if any(column.meaning == vocabulary for column in columns)
             for value, ours in values.items()
         }
-        return Setup(survey.listing, self.span.data == "month", survey.layout, columns, words)
+        return Setup(
+            survey.listing,
+            self.span.data == "month",
+            survey.layout,
+            columns,
+            words,
+            survey.list_corrections(self.read_texts()),
+        )
 
     def read_texts(self) -> dict[str, str]:
         return {
@@ -207,10 +231,10 @@ def _declare_fields(survey: Survey) -> tuple[dict[str, Field], dict[str, object]
         label = _describe_position(text.key)
         presence = [required()] if text.key in survey.fixed_texts else []  # a column needs its heading
         fields[f"text_{text.key}"] = RowsField(
-            label, [*presence, at_most(2_000), _reject_unknown_placeholders]
+            label, [*presence, at_most(LONGEST_TEXT), _reject_unknown_placeholders]
         )
         proposals[f"text_{text.key}"] = text.proposed
-        if text.proposed != text.original:
+        if text.original and text.proposed != text.original:
             fields[f"keep_{text.key}"] = BooleanField(_("保留原文"), description=text.original)
     for key in survey.pictures:
         fields[f"picture_{key}"] = BooleanField(_("保留%(cell)s处的图片", cell=key))
@@ -240,7 +264,7 @@ def name_typed_field(key: CellKey) -> str:
 
 
 def build_typing_form(
-    rows: Mapping[tuple[int, str], str], columns: Sequence[Column], held: Mapping[str, str]
+    rows: Mapping[tuple[int, str], str], columns: Sequence[Column], held: Mapping[str, object]
 ) -> Form:
     """Return a form with a field for each typed column of these labelled rows. `held` is by field name."""
     fields = {}

@@ -10,6 +10,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.reports.office_tables import refusals
 from micro_projects.reports.office_tables.opening import MOST_COLUMNS, MOST_ROWS
 
+LONGEST_TEXT = 2_000
 type Position = tuple[int, int]
 
 
@@ -74,7 +75,7 @@ def read_grid(sheet: Any) -> Grid:
                 formulas[position] = cell.value if isinstance(cell.value, str) else ""
             elif cell.data_type != "e" and (text := _spell(cell.value)).strip():
                 require(cell.row <= MOST_ROWS and cell.column <= MOST_COLUMNS, refusals.TOO_BIG)
-                texts[position] = text
+                texts[position] = text[:LONGEST_TEXT]
             if cell.has_style and cell.row <= MOST_ROWS:
                 if cell.style_id not in is_framed:
                     sides = (cell.border.left, cell.border.right, cell.border.bottom)

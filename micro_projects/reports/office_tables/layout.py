@@ -164,6 +164,8 @@ def _find_body(grid: Grid, heading: range, columns: range) -> Layout | None:
         summaries[name] = rows.pop(0)
     # The last group of summary rows ends the list. Those above it total a part.
     named = {row: name for row in rows if (name := _name_summary(grid, row, columns))}
+    if len(named) > 1 and "大写" in _read_label(grid, rows[-1], columns):  # zh only
+        named.pop(rows.pop(), None)  # it repeats the total above it in words
     if named and (summaries.get("total") is None or max(named) == rows[-1]):
         end = max(named)
         while end in named and named[end] not in summaries:

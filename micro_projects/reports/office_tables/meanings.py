@@ -82,7 +82,7 @@ TYPED = {
 }
 FORMULA = Meaning(N_("按原表的公式计算"), "number")
 _AREA = {
-    "serial": Meaning(N_("序号"), "number", "序号?|No\\.?"),  # zh only
+    "serial": Meaning(N_("序号"), "number", "序号?|编号|No\\.?"),  # zh only
     "subdistrict": Meaning(
         N_("所属街镇"), headings="(所属|所在)?(街道|镇街|街镇|乡镇|街道办)(名称)?"
     ),  # zh only
@@ -124,6 +124,12 @@ _PROJECTS = _AREA | {
     "is_done": Meaning(N_("是否完工"), headings="是否已?(完成|完工|竣工)"),  # zh only
     "is_accepted": Meaning(N_("是否验收"), headings="是否(已|通过)?验收"),  # zh only
     "is_finished": Meaning(N_("是否决算"), headings="是否已?([结决]算|办结|结项)"),  # zh only
+    "tick_works": Meaning(N_("是工程的打√"), headings="(项目)?(类[型别]|分类)工程类?"),  # zh only
+    "tick_goods": Meaning(N_("是货物的打√"), headings="(项目)?(类[型别]|分类)(货物|物资)类?"),  # zh only
+    "tick_service": Meaning(N_("是服务的打√"), headings="(项目)?(类[型别]|分类)服务类?"),  # zh only
+    "tick_not_started": Meaning(N_("未实施的打√"), headings="未(开工|启动|实施)"),  # zh only
+    "tick_running": Meaning(N_("实施中的打√"), headings="(实施|施工|进行)中|在建"),  # zh only
+    "tick_done": Meaning(N_("已完工的打√"), headings="已(完工|竣工)"),  # zh only
     "proposed_on": Meaning(N_("提议日期"), "day", f"(提议|提出|征集){_WHEN}"),  # zh only
     "approved_on": Meaning(N_("立项日期"), "day", f"(立项|批复|批准|审批|获批){_WHEN}"),  # zh only
     "signed_on": Meaning(N_("合同签订日期"), "day", f"(合同签订|签约|签订合同|合同){_WHEN}"),  # zh only
@@ -285,6 +291,11 @@ def find_unit(text: str) -> str:
     stated = set(re.findall(pattern, text))
     units = {"": "yuan", "万": "ten_thousand", "千": "thousand"}  # zh only
     return units[stated.pop()] if len(stated) == 1 else ""
+
+
+def find_column_unit(levels: Sequence[str]) -> str:
+    """Return the unit that a column's own heading states, or else one above it."""
+    return next(filter(None, map(find_unit, reversed(levels))), "")
 
 
 def match_word(value: str, office_words: Sequence[str]) -> str:

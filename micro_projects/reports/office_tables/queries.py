@@ -2,8 +2,9 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from functools import cached_property
+from typing import NamedTuple
 
 from sqlalchemy import Select, select
 
@@ -38,14 +39,20 @@ def _select_tables(place: Place) -> Select[OfficeTable]:
     return select(OfficeTable).join(Place).where(Place.path.in_(list_ancestor_paths(place.path)))
 
 
-def load_typed(table_id: int, scope: Scope, month: date) -> dict[CellKey, str]:
+class Typed(NamedTuple):
+    text: str
+    by_id: int
+    at: datetime
+
+
+def load_typed(table_id: int, scope: Scope, month: date) -> dict[CellKey, Typed]:
     """Return the texts that hold in a month."""
     cell = TypedCell
-    query = select(cell.place_id, cell.row_key, cell.heading, cell.text).where(
+    query = select(cell.place_id, cell.row_key, cell.heading, cell.text, cell.by_id, cell.at).where(
         cell.table_id == table_id, cell.place_id.in_(scope.areas), cell.month <= month
     )
     rows = db.session.execute(query.order_by(cell.month))
-    return {(place_id, row_key, heading): text for place_id, row_key, heading, text in rows}
+    return {(row.place_id, row.row_key, row.heading): Typed(row.text, row.by_id, row.at) for row in rows}
 
 
 @dataclass(frozen=True)
@@ -83,7 +90,8 @@ class Filing:
         count = sum(record.day >= self.since for record in records)
         require(count <= MOST_RECORDS, refusals.TOO_LONG, rows=count, most=MOST_RECORDS)
         if self.setup.typed_columns:
-            typed = load_typed(self.table.id, self.scope, self.period.first_day)
+            held = load_typed(self.table.id, self.scope, self.period.first_day)
+            typed = {cell: entry.text for cell, entry in held.items()}
             records = [record._replace(typed=self._find_typed(record, typed)) for record in records]
         return filling.fill(self.table.body, self.setup, records, self.since, self.describe(today))
 

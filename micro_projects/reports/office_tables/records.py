@@ -4,8 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import date, timedelta
-from decimal import Decimal
-from fractions import Fraction
+from decimal import ROUND_HALF_UP, Decimal
 from typing import Any
 
 from flask_babel import gettext as _
@@ -39,6 +38,17 @@ _STAGE_OF_STATE = {
     **dict.fromkeys(("acceptance", "rectifying"), "done"),
     **dict.fromkeys(("accepted", "settling"), "accepted"),
 }
+_TICK = "√"
+_TICKED_STAGES = {
+    "preparing": "not_started",
+    **dict.fromkeys(("contracted", "executing", "suspended"), "running"),
+    **dict.fromkeys(("done", "accepted", "finished"), "done"),
+}
+_LASTING = frozenset(
+    "community subdistrict year code title kind location approved approved_on "
+    "tick_works tick_goods tick_service".split()
+)
+"""What holds for a project in any month."""
 _QUANTITY = re.compile(r"(\d{1,9}(?:\.\d{1,4})?)\s*([^\W\d]*[²³]?)")
 
 
@@ -75,6 +85,7 @@ def _list_projects(scope: Scope, period: Period, meanings: Collection[str]) -> I
     """Unlike the ledger, this keeps imported projects among the others: an office wants one list."""
     needs_starts = bool({"started_on", "is_started"} & {*meanings})
     projects = apply_updates(queries.list_projects(scope, period.at), period.at, with_ended=needs_starts)
+    later, undated = _list_imported_later(scope, period)
     accounts = queries.load_project_accounts(scope, period.at)
     paid_in = {
         months: queries.load_paid_since(scope, period.find_start(months), period.at)
@@ -82,7 +93,7 @@ def _list_projects(scope: Scope, period: Period, meanings: Collection[str]) -> I
     }
     proposed = _load_proposed(projects) if {"content", "beneficiaries"} & {*meanings} else {}
     order = {place_id: position for position, place_id in enumerate(scope.areas)}
-    for row in sorted(projects, key=lambda project: order[project.place_id]):
+    for row in sorted([*projects, *later], key=lambda project: (order[project.place_id], project.code)):
         values = (
             _describe_area(scope, row.place_id) | _describe_project(row) | proposed.get(row.proposal_id, {})
         )
@@ -92,7 +103,28 @@ def _list_projects(scope: Scope, period: Period, meanings: Collection[str]) -> I
             if row.id and months in paid_in:
                 paid = paid_in[months].get(row.id, ZERO)
                 values[meaning] = Money(account.paid) - paid if meaning == "paid_before" else paid
+        if row.code in undated:
+            values = {meaning: value for meaning, value in values.items() if meaning in _LASTING}
         yield Record(row.code, row.place_id, row.approved_on or date.min, row.title, values)
+
+
+def _list_imported_later(scope: Scope, period: Period) -> tuple[list[ProjectRow], set[str]]:
+    """Return the projects that existed but had not been imported, and the codes of those whose progress is unknown.
+
+    A ledger gives only how things stood when it was imported. That is taken to hold for the month before, too.
+    """
+    day, next_month = period.last_day, (period.first_day + timedelta(days=31)).replace(day=1)
+    rows = queries.list_imported(scope, period.at, later=True)
+    rows = [row for row in rows if (row.approved_on or date(scope.year, 1, 1)) <= day]
+    return rows, {
+        row.code
+        for row in rows
+        if (
+            row.done_on > day
+            if row.done_on
+            else row.imported_on and row.imported_on.replace(day=1) > next_month
+        )
+    }
 
 
 def _load_proposed(projects: Sequence[ProjectRow]) -> dict[int | None, Values]:
@@ -120,6 +152,8 @@ def _describe_project(row: ProjectRow) -> Values:
     return {
         **{name: getattr(row, name) for name in same.split()},
         **{name: "是" if answer else "否" for name, answer in answers.items()},  # zh only
+        f"tick_{row.kind}": _TICK,
+        f"tick_{_TICKED_STAGES.get(stage)}": _TICK,
         "stage": stage,
         "batch": format_batch(row.batch) if row.batch else "",
         "accepted_on": row.completed_on if row.id else None,
@@ -211,7 +245,9 @@ def _list_assets(scope: Scope, period: Period) -> Iterator[Record]:
             "quantity": quantity,
             "count": quantity if count is None else count,
             "measure": counted[2] if counted else "",
-            "price": amount * (1 / Fraction(count)) if amount and count else None,
+            "price": Money(int((amount.fen / count).quantize(Decimal(1), ROUND_HALF_UP)))
+            if amount and count
+            else None,
             "value": amount or None,
             "day": day,
             "maintainer": maintainer,

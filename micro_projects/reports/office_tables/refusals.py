@@ -38,6 +38,12 @@ TOO_MANY = Refusal(
     N_("请先删除不再使用的表格。"),
     409,
 )
+SAME_NAME = Refusal(
+    "office_table_same_name",
+    N_("本辖区或上级已有同名的表格。"),
+    N_("请直接使用那一张，或换一个名称，以免交错表。"),
+    409,
+)
 TOO_LONG = Refusal(
     "office_table_too_long",
     N_("该表格将有%(rows)d行，超过%(most)d行的上限。"),

@@ -29,6 +29,8 @@ class Setup:
     columns: Sequence[Column]
     words: Mapping[str, str]
     """The office's word for each value of `VOCABULARIES` that a column shows."""
+    corrections: Mapping[str, Sequence[str]]
+    """What was proposed for a text and what the clerk made of it, by its position, for the file's next version."""
 
     @property
     def typed_columns(self) -> list[Column]:

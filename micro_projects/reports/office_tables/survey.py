@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 from graphlib import CycleError, TopologicalSorter
@@ -33,9 +33,12 @@ from micro_projects.tables.choices import letter
 MOST_SHEETS = 24
 MOST_TEXTS = 80
 _MOST_SHOWN_ROWS = 20
-_TITLE = re.compile(r"(表|台[账帐]|清单|明细|一览|汇总|日记账|登记簿|情况)\s*([(（].*[)）]\s*)*$")  # zh only
+_TITLE = re.compile(
+    r"(表|台[账帐]|清单|明细|一览|汇总|日记账|登记簿|情况)\s*([(（][^()（）]*[)）]\s*)*$"
+)  # zh only
 _PAGE_NUMBER = re.compile(r"(&[PNDT]|[第页共/\s,，—-]|Page|of)*")  # zh only
 _FIGURE = re.compile(r"[\d.,%e+-]+")
+_MAIN_AMOUNTS = ("value", "spending", "approved")
 _COUNTED = re.compile("金额|资金|经费|投资|元|人数|人次|户数|数量|面积")  # zh only
 
 
@@ -45,6 +48,8 @@ class Text(NamedTuple):
     key: str
     original: str
     proposed: str
+    uncorrected: str | None = None
+    """What would have been proposed, had the clerk not corrected it in an earlier version."""
 
 
 def list_sheets(opened: Opened) -> list[str]:
@@ -137,7 +142,7 @@ class Survey:
             if not heading or any(column.heading == heading for column in columns):
                 heading += f"@{letter(index - 1)}"
             column = Column(index, heading, formula=self._formulas.get(index, ""))
-            unit = next(filter(None, map(meanings.find_unit, reversed(levels))), self._stated_unit)
+            unit = meanings.find_column_unit(levels) or self._stated_unit
             answer = answers.get(heading)
             if answer and (answer.meaning != "formula" or column.formula):
                 # A new version may change its unit and nothing else.
@@ -178,7 +183,38 @@ class Survey:
     def texts(self) -> list[Text]:
         """The texts that the clerk decides about. Any beyond `MOST_TEXTS` are not kept."""
         found = islice(self._iter_texts(), MOST_TEXTS)
-        return [text._replace(proposed=text.original) if self.is_stored else text for text in found]
+        if self.is_stored:
+            return [text._replace(proposed=text.original) for text in found]
+        corrections = self.earlier.corrections if self.earlier else {}
+        return [
+            text._replace(proposed=correction[1], uncorrected=text.proposed)
+            if (correction := corrections.get(self._locate(text.key)))
+            and correction[0].split() == text.proposed.split()
+            else text
+            for text in found
+        ]
+
+    def list_corrections(self, answers: Mapping[str, str]) -> dict[str, list[str]]:
+        """Return the `Setup.corrections` once the clerk has given these texts."""
+        earlier = self.earlier.corrections if self.earlier and self.is_stored else {}
+        corrections = dict(earlier)
+        for text in self.texts:
+            where = self._locate(text.key)
+            proposed = (
+                earlier[where][0]
+                if where in earlier
+                else text.proposed
+                if text.uncorrected is None
+                else text.uncorrected
+            )
+            corrections[where] = [proposed, answers[text.key]]
+        return {where: pair for where, pair in corrections.items() if pair[0] != pair[1]}
+
+    def _locate(self, key: str) -> str:
+        """Return where a text is, in a way that does not depend on the length of the list."""
+        cell = re.fullmatch(r"([A-Z]+)(\d+)", key)
+        is_below = cell and int(cell[2]) > self.layout.body_last
+        return f"{cell[1]}+{int(cell[2]) - self.layout.body_last}" if cell and is_below else key
 
     @cached_property
     def fixed_texts(self) -> dict[str, str]:
@@ -266,18 +302,39 @@ class Survey:
                 proposed = self._propose_text(cell, text)
                 if proposed is not None:
                     yield Text(name_cell(*cell), text, proposed)
+                if (
+                    (room := self._capitals.get(cell[0]))
+                    and room not in self.grid.texts
+                    and cell[1] < room[1]
+                ):
+                    yield Text(name_cell(*room), "", self._propose_text(room, "") or "")
         for key, part in iter_margin_texts(self.sheet):
             if part.text and not _PAGE_NUMBER.fullmatch(part.text):
                 text = re.sub("&[GZF]", "", part.text)  # a picture, and the old file's path and name
-                yield Text(key, text, texts.propose(text, is_above=False, old_values=self.old_values))
+                yield Text(
+                    key, text, texts.propose(text, is_above="Header" in key, old_values=self.old_values)
+                )
         yield Text(SHEET_NAME, self.sheet.title, texts.propose_title(self.sheet.title, self.communities))
+
+    @cached_property
+    def _capitals(self) -> dict[int, Position]:
+        """The cell for an amount in capitals, by row: a wide one after its label, or else the label's own."""
+        cells = {}
+        for (row, column), text in self.grid.texts.items():
+            if row > self.layout.body_last and re.match(r".{0,8}大写", text) and "{{" not in text:  # zh only
+                beside = self.grid.get_area(row, self.grid.get_area(row, column).right + 1)
+                cells[row] = (row, beside.left if beside.right > beside.left else column)
+        return cells
 
     def _propose_text(self, cell: Position, text: str) -> str | None:
         """Return None for a text that is no question: a heading without a date, or an old total."""
         row, column = cell
         if self._is_heading(cell):
             return self._generalise_heading(text) if re.search(r"\d\s*[年月]|\{\{", text) else None  # zh only
-        if row in self.layout.summaries.values() and column in self.width:
+        amounts = [column.index for column in self.columns if column.meaning in _MAIN_AMOUNTS]
+        if cell == self._capitals.get(row) and amounts:
+            return texts.propose_capitals(text, letter(amounts[0] - 1))
+        if (row in self.layout.summaries.values() or row in self._capitals) and column in self.width:
             return None if _FIGURE.fullmatch(text) else texts.propose_summary_label(text)
         if cell == self.title:
             return texts.propose_title(text, self.communities)

@@ -18,6 +18,9 @@ PLACEHOLDERS = {
     "截止日期": N_("所选月份的最后一天；本月则为今天"),  # zh only
     "填报日期": N_("下载的日期"),  # zh only
     "条数": N_("明细的行数"),  # zh only
+    "完工数": N_("其中已完工的项目数"),  # zh only
+    "F列合计": N_("F 列的合计；其他列换用相应的字母"),  # zh only
+    "F列大写": N_("该合计的人民币大写"),  # zh only
 }
 _PLACEHOLDER = re.compile(r"\{\{\s*([^{}]*?)\s*\}\}")
 _GAP = r"[\s_×Xx*]"
@@ -37,6 +40,7 @@ _PERIODS = (
     ),  # zh only
     (rf"(?:[一二三四1-4]|(?<=第){_GAP}+)季度", "{{季度}}季度"),  # zh only
 )
+_BLANK_DAY = "    年  月  日"  # zh only
 _ONLY_PERIOD = re.compile(r"(\{\{\w+\}\}|[\s截至止到年月度份第季底末1()（）—~～-])*")  # zh only
 _SPREAD_LABEL = r"(?:[制填表报审核批复负责联系经办电日单] +)+\w"  # zh only
 _LABEL = re.compile(rf"((?:{_SPREAD_LABEL}|[^\s:：\d，。；;]{{1,16}}) *[:：])")
@@ -45,33 +49,40 @@ _ROLES = (
 )
 _AREA_LABEL = re.compile(
     r"((填报|填表|编制|报送|申报|制表|实施|移交)?单位|(填报|所属)?(社区|村居?|居委会))"  # zh only
-    r"(名称)?([(（].{1,5}[)）])*"  # zh only
+    r"(名称)?([(（].{1,5}[)）]){0,2}"  # zh only
 )
 _SUBDISTRICT_LABEL = re.compile(r"(所属)?(街道|镇街|街镇|乡镇)(名称)?([(（].{1,5}[)）])*")  # zh only
 _TODAY_LABEL = re.compile(r"(填报|填表|制表|编制|报送|上报|打印)(日期|时间)|^日期")  # zh only
 _PERSON_LABEL = re.compile(r"[人员长名字任记话式机箱计纳导表核办)）]$")  # zh only
-_NOTE = re.compile(r"\s*((备\s*)?注|(填[表报写])?说\s*明|\d+[.、．])")  # zh only
+_NOTE = re.compile(r"\s*((备\s*)?注|(填[表报写])?说\s*明|\d\d?[.、．](?!\d))")  # zh only
 _INSTRUCTION = re.compile("填写|填列|填报|报送|前报|保留.位|盖章|本表|一式|请勿")  # zh only
 _MONEY_UNIT = re.compile(r"\s*(人民币)?[万千]?元([、,，/]\w{1,3})*\s*")  # zh only
 _FIXED = re.compile(
     r"\s*(附\s*[件表]\s*[\d一二三四五六七八九十-]*|表\s*[\d一二三四五六七八九十-]+|[-—/\\]+"  # zh only
     r"|[(（]?(金额)?单位[:：]?(人民币)?[万千]?元[)）]?"  # zh only
-    r"|[(（]?(单位|社区|街道|居委会|部门|财务|分管|主要)*"  # zh only
+    r"|[(（]?(单位|社区|街道|部门|财务|分管|主要|[居村党监纪议]\w{0,6}[委会部]){0,3}"  # zh only
     r"(负责人|领导|主任|书记|会计|出纳|报账员|联系电话|联系人"  # zh only
     r"|(填表|填报|制表|审核|审批|复核|经办|监督|移交|接收)(人|单位|日期|时间)?)?"  # zh only
     r"[(（]?(签字|签名|盖章|签章|公章|意见)*[)）]?)\s*"  # zh only
 )
 _COMMUNITY = re.compile(
-    rf"(?:^|(?<=街道)|(?<=镇))(?:(?!街道|城乡|民生|各|全)[^\W\d镇年度]){{2,5}}社区|{_GAP}{{2,}}社区"  # zh only
+    rf"(?:^|(?<=街道)|(?<=镇))(?:(?!街道|城乡|民生|各|全)[^\W\d镇年度]){{2,5}}社区"  # zh only
+    rf"|{_GAP}{{2,}}社区|[(（][\w\s]{{0,12}}[)）]社区"  # zh only
 )
 
 
 def list_unknown(text: str) -> list[str]:
-    return [name for name in _PLACEHOLDER.findall(text) if name not in PLACEHOLDERS]
+    return [
+        name for name in _PLACEHOLDER.findall(text) if re.sub("^[A-Z]{1,2}", "F", name) not in PLACEHOLDERS
+    ]
 
 
 def fill(text: str, values: Mapping[str, str]) -> str:
-    return _PLACEHOLDER.sub(lambda name: values.get(name[1], name[0]), text)
+    """A column without a total leaves its placeholder blank."""
+    if not values["年月"].startswith(values["年度"]):  # zh only
+        # Payments run on after the budget year, and a title with that year must not claim their month.
+        text = text.replace("{{月}}月", "{{年月}}")  # zh only
+    return _PLACEHOLDER.sub(lambda name: values.get(name[1], ""), text)
 
 
 def show(text: str) -> str:
@@ -88,8 +99,7 @@ def describe_period(year: int, first: date, last: date, today: date) -> dict[str
     return {
         "年度": str(year),  # zh only
         "年月": f"{last.year}年{last.month}月",  # zh only
-        # Payments run on after the budget year, and a title with that year must not claim its month.
-        "月": str(last.month) if last.year == year else f"{last.year}年{last.month}",  # zh only
+        "月": str(last.month),  # zh only
         "上月": str((last.month - 2) % 12 + 1),  # zh only
         "季度": "一二三四"[(last.month - 1) // 3],  # zh only
         "开始日期": spell(first),  # zh only
@@ -108,7 +118,14 @@ def propose_title(text: str, communities: Collection[str]) -> str:
     """Return a title that suits any month and any of the communities."""
     for name in communities:
         text = text.replace(name, "{{单位}}")  # zh only
+    text = re.sub(r"第\s*\d+\s*期", "第  期", text)  # zh only
     return replace_periods(_COMMUNITY.sub("{{单位}}", text))  # zh only
+
+
+def propose_capitals(text: str, column: str) -> str:
+    """Return the words before an amount in capitals, followed by that of a column's total."""
+    words = re.match(r"(.*大写[)）]?[:：]?)?\s*(人民币[:：]?)?", text)  # zh only
+    return f"{words[0] if words else ''}{{{{{column}列大写}}}}"  # zh only
 
 
 def propose_summary_label(text: str) -> str:
@@ -142,16 +159,16 @@ def propose(
         return "" if old_values and is_old else text
     start, *parts = _LABEL.split(text)
     if start.strip():
-        dated = replace_periods(start)
+        dated, role = propose_title(start, ()), start.split()[0]
         if dated != start and _ONLY_PERIOD.fullmatch(dated):
-            start = dated if is_above else re.sub(r"\d+", "    ", start)
+            start = dated if is_above else _BLANK_DAY
         elif old_values:
-            start = ""
+            start = role if _FIXED.fullmatch(role) else ""
     labels, values = parts[::2], parts[1::2]
     for index, label in enumerate(labels[1:], 1):
         # Without a space between them, a name runs into the next label.
-        if not values[index - 1] and (role := re.search(f"({_ROLES})[:：]", label)):
-            labels[index] = role[0]
+        if not values[index - 1] and (known := re.search(f"({_ROLES})[:：]", label)):
+            labels[index] = known[0]
     pairs = zip(labels, values, strict=True)
     return start + "".join(
         label + _propose_value(label, value, is_above, bool(old_values)) for label, value in pairs
@@ -161,10 +178,11 @@ def propose(
 def _propose_value(label: str, value: str, is_above: bool, is_filled: bool) -> str:
     name = "".join(label.split()).rstrip(":：")
     spaces = value[len(value.rstrip()) :]
+    if is_above and _AREA_LABEL.fullmatch(name) and not _MONEY_UNIT.fullmatch(value):
+        seal = re.search("[(（][盖公签]章[)）]", value)  # zh only
+        return "{{单位}}" + (seal[0] if seal else "") + spaces  # zh only
     if _MONEY_UNIT.fullmatch(value) or (value.strip() and _FIXED.fullmatch(value)):
         return value
-    if is_above and _AREA_LABEL.fullmatch(name):
-        return "{{单位}}" + spaces  # zh only
     if is_above and _SUBDISTRICT_LABEL.fullmatch(name):
         return "{{街镇}}" + spaces  # zh only
     if _TODAY_LABEL.search(name) and (is_above or name != "日期"):  # zh only
@@ -176,7 +194,7 @@ def _propose_value(label: str, value: str, is_above: bool, is_filled: bool) -> s
     if is_above and re.search("(月份|期间|所属期|报告期)$", name):  # zh only
         return "{{年月}}" + spaces  # zh only
     if re.fullmatch(rf"\s*{_DAY}\s*", value):
-        return "    年  月  日" + spaces  # zh only
+        return _BLANK_DAY + spaces
     if is_filled or _PERSON_LABEL.search(name):
         return re.sub(r"[^\s_]", "  ", value)  # the room for the next signature
     return value

@@ -11,8 +11,10 @@ from sqlalchemy import func, select
 from builders import ledgers, papers
 from builders.office_tables import TablePages, make_blank, make_table, read_case, read_rows, read_sheet
 from builders.papers import FIRM, line, paper, record
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places.queries import communities
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
+from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.imported.actions import import_projects
 from micro_projects.execution.imported.ledger_parser import read_ledger
 from micro_projects.execution.imported.models import ImportedProject
@@ -101,13 +103,28 @@ def test_what_an_imported_ledger_had_paid_is_not_paid_this_month(works, staff, c
     with begin_write() as now:
         running = db.session.scalars(select(ImportedProject).filter_by(stage="executing")).one()
         confirm_balances(works.as_("finance"), running, now, from_budget=True)
-    body = staff.download(staff.add(make_blank("项目名称|实施地点|累计支付|本月支付|进度")), month_of(works))
-    assert sorted(read_rows(body, 4)) == [
+    table = staff.add(make_blank("项目名称|实施地点|累计支付|本月支付|进度"))
+    assert sorted(read_rows(staff.download(table, month_of(works)), 4)) == [
         ["南门无障碍坡道", "南门", 118_750, None, "已完成"],
         ["合计", None, 133_750, 0, None],
         ["小广场照明改造", "小广场", 15_000, 0, "正在实施"],
     ]
     assert read_rows(client.get("/reports/FT-LH/2026/ledger.xlsx").data, 4)[0][-2] == "小广场"
+    last_month, older = (
+        sorted(read_rows(staff.download(table, month), 4))[2] for month in ("2026-02", "2026-01")
+    )
+    assert last_month == ["小广场照明改造", "小广场", 15_000, None, "正在实施"]
+    assert older == ["小广场照明改造", "小广场", None, None, None]
+
+
+def test_one_of_two_milestones_does_not_finish_the_work_even_once_it_is_on_paper(works, staff):
+    works.to_execution().verified(1)
+    record(works, paper(works, "payment", yuan=100, party="青禾1号工程有限公司"))
+    table = staff.add(make_blank("项目名称|进度|是否完工|已完工|实施中"))
+    assert read_rows(staff.download(table, month_of(works)), 4)[0][1:] == ["正在实施", "否", None, "√"]
+    record(works, paper(works, "acceptance"))
+    assert read_rows(staff.download(table, month_of(works)), 4)[0][2:] == ["是", "√", None]
+    assert not load_standing(works.project.id).is_partly_delivered
 
 
 def test_redacted_words_of_a_paper_stay_out_of_tables(ramp, staff):
@@ -160,7 +177,7 @@ def test_payments_alone_have_their_vouchers_and_the_years_total(ramp, staff):
 
 
 def test_assets_come_from_handovers_that_stand(ramp, staff):
-    assets = [line("扶手", 3_000, quantity="12米", item="不锈钢"), line("标牌", 0, quantity="若干")]
+    assets = [line("扶手", 3_000, quantity="18米", item="不锈钢"), line("标牌", 0, quantity="若干")]
     wrong, _right = record(
         ramp,
         paper(ramp, "handover", maintainer="别家"),
@@ -169,9 +186,9 @@ def test_assets_come_from_handovers_that_stand(ramp, staff):
     papers.withdraw(ramp, wrong)
     table = staff.add(make_blank("资产名称|规格型号|数量|计量单位|单价|原值|管护单位"))
     assert read_rows(staff.download(table, month_of(ramp)), 4) == [
-        ["扶手", "不锈钢", 12, "米", 250, 3_000, "物业处"],
+        ["扶手", "不锈钢", 18, "米", 166.67, 3_000, "物业处"],
         ["标牌", None, "若干", None, None, None, "物业处"],
-        ["合计", None, 12, None, None, 3_000, None],
+        ["合计", None, 18, None, None, 3_000, None],
     ]
 
 
@@ -184,6 +201,34 @@ def test_an_unstated_unit_must_be_chosen_and_no_answer_is_lost(ramp, staff):
     body = staff.download(db.session.scalar(select(OfficeTable.id).filter_by(name="月报")), month_of(ramp))
     assert [row[1:] for row in read_rows(body, 3)] == [[9.4, 9], [None, 1.248055]]
     assert read_sheet(body)["C4"].number_format == "0.00"
+
+
+def test_a_unit_cannot_contradict_the_sheet(staff):
+    page = staff.upload(make_blank("项目名称|立项金额|备注"))
+    assert "与表上写明的单位不符" in staff.save(page, 422, unit_2="ten_thousand").errors
+    staff.save(page, unit_2="ten_thousand", text_A2="单位：万元")
+
+
+@pytest.mark.parametrize("old", ["", "人民币：壹万元整"])
+def test_the_total_is_repeated_in_capitals(ramp, staff, old):
+    rows = ("项目名称|地点|立项金额（元）", "", "合计||1", f"合计（大写）|{old}", "共")
+    table = staff.add(make_table(*rows, merges="B4:C4", ruled="A1:C4"), text_A5="{{完工数}}个，{{C列合计}}元")
+    assert read_rows(staff.download(table, month_of(ramp)), 4) == [
+        ["合计", None, 102_480.55],
+        ["合计（大写）", f"{old[:4]}壹拾万贰仟肆佰捌拾元伍角伍分", None],
+        ["1个，102,480.55元", None, None],
+    ]
+
+
+def test_a_new_version_keeps_the_corrections_of_texts_that_are_unchanged(ramp, staff):
+    heading = ("表", "项目名称|地点|备注", "旧甲|旧一|旧")
+    table = staff.add(make_table(*heading, "另有一句"), keep_A4="y", text_A1="月报")
+    staff.save(staff.visits.opens("worker1", f"{staff.url}/{table}/setup"), text_A1="新月报")
+    staff.save(
+        staff.upload(make_table(*heading, "旧乙|旧二|旧", "另有一句"), url=f"{staff.url}/{table}/setup")
+    )
+    rows = read_rows(staff.download(table, month_of(ramp)))
+    assert (rows[0][0], rows[-1][0]) == ("新月报", "另有一句")
 
 
 def test_corrected_rows_are_saved_only_once_their_new_texts_were_seen(ramp, staff):
@@ -234,7 +279,12 @@ def test_a_subdistricts_table_serves_each_community_with_its_own_rows(ramp, staf
     staff.type(staff.open_typing(table, month), {1: "本社区的备注"})
     assert read_rows(officer.download(table, month), 4)[0] == ["莲花社区", "小区无障碍坡道", "本社区的备注"]
     assert read_rows(neighbour.download(table, month), 4) == [[None] * 3, ["合计", None, None]]
-    own = staff.add(make_blank("社区|项目名称|备注"))
+    assert "同名" in staff.save(staff.upload(make_blank("社区|项目名称|备注")), 409).errors
+    own = staff.add(make_blank("社区|项目名称|备注"), name="自用")
+    auditor = TablePages(ramp, "auditor", "FT")
+    typist = people_queries.names([ramp.as_("worker1").id]).popitem()[1]
+    assert f"{typist}于" in auditor.open_typing(table, month).text
+    auditor.send(f"{auditor.url}/{table}", {}, 403)
     for who, path, status in (
         ("", f"FT-LH/2026/tables/{table}.xlsx", 302),
         ("resident01", f"FT-LH/2026/tables/{table}.xlsx", 403),
@@ -243,7 +293,7 @@ def test_a_subdistricts_table_serves_each_community_with_its_own_rows(ramp, staf
         ("worker9", f"FT-XM/2026/tables/{own}.xlsx", 404),
         ("worker1", f"FT-LH/2026/tables/{table}/setup", 404),
         ("auditor", f"FT/2026/tables/{table}.xlsx", 200),
-        ("auditor", f"FT/2026/tables/{table}", 403),
+        ("auditor", f"FT/2026/tables/{table}/setup", 403),
         ("worker1", f"FT-LH/2026/tables/{table}.xlsx?month=2031-01", 422),
     ):
         assert staff.visits.browser(who).get(f"/reports/{path}").status_code == status, (who, path)

@@ -22,7 +22,10 @@ class Delivery(Kind):
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:
-        standing.is_partly_delivered = fact.is_partial
+        if fact.is_partial and not fact.paper_id:  # a milestone on screen says nothing of how the work ended
+            del standing.days[self.code]
+        else:
+            standing.is_partly_delivered = fact.is_partial
 
 
 class Inspection(Kind):
