@@ -37,9 +37,9 @@ def upload(client: FlaskClient, body: bytes) -> Page:
     return Page(URL, 200, client.post(URL, data=form.values | {"file": (BytesIO(body), "table.xlsx")}).text)
 
 
-def add_table(client: FlaskClient, body: bytes) -> int:
+def add_table(client: FlaskClient, name: str, body: bytes) -> int:
     form = upload(client, body).form(names=frozenset({"sheet_shown"}))
-    page = client.post(URL, data=form.values | {"span": "year"}, follow_redirects=True)
+    page = client.post(URL, data=form.values | {"name": name, "span": "year"}, follow_redirects=True)
     return max(map(int, re.findall(r"/tables/(\d+)\.xlsx", page.text)))
 
 
@@ -54,7 +54,7 @@ def measure_tables(folder: Path, home: Path) -> list[list[object]]:
     client = signed_in(application(f"sqlite:///{home / DATABASE}", home, now), "district")
     rows = []
     for name, body in TABLES.items():
-        table_id = add_table(client, body)
+        table_id = add_table(client, name, body)
         for place in (COMMUNITY, "QH"):
             download = partial(
                 fetch, client, f"/reports/{place}/2025/tables/{table_id}.xlsx?month={now:%Y-%m}"

@@ -221,6 +221,8 @@ def _is_form(grid: Grid, layout: Layout, columns: range) -> bool:
     own = {grid.get_area(layout.heading_last, column).left for column in columns}
     is_aligned = len(spans) >= _FEWEST_COLUMNS and own <= {span.start for span in spans}
     records = [row for row in layout.body if not _SUBTOTAL.fullmatch(_read_label(grid, row, columns))]
-    has_labels_only = not any(is_known_heading(read_heading(grid, layout.heading, column)) for column in own)
+    has_labels_only = not any(
+        is_known_heading(tuple(read_heading(grid, layout.heading, column))) for column in own
+    )
     is_irregular = len(plain) * 2 < len(records) or (has_labels_only and len(plain) < len(records))
     return len(ruled_above) > _FEWEST_COLUMNS or is_irregular or not is_aligned

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Mapping, Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
 from micro_projects.cycles.ruleset.definition import KINDS
@@ -263,15 +264,17 @@ def match_heading(listing: str, levels: Sequence[str]) -> str:
     names = ["".join(whole[-2:]), *([] if is_qualified else own)]
     if own and own[0] in ("累计", "本月", "当月") and (verb := re.search("支付|拨付|支出", above)):  # zh only
         names.append(own[0] + verb[0])
-    for name in names:
+    is_other_sum = bool(_NOT_OURS.search("".join(levels)))
+    for name in dict.fromkeys(names):
         for key, meaning in LISTINGS[listing].meanings.items():
-            is_doubtful = meaning.needs_unit and _NOT_OURS.search("".join(levels))
+            is_doubtful = is_other_sum and meaning.needs_unit
             if meaning.headings and not is_doubtful and re.fullmatch(meaning.headings, name, re.IGNORECASE):
                 return key
     return ""
 
 
-def is_known_heading(levels: Sequence[str]) -> bool:
+@lru_cache(maxsize=1024)
+def is_known_heading(levels: tuple[str, ...]) -> bool:
     return any(match_heading(listing, levels) for listing in LISTINGS)
 
 

@@ -93,7 +93,9 @@ def _parse(content: bytes) -> Any:
 
 
 def _reduce_sheet(sheet: Any) -> Any:
-    sheet[:] = [child for child in sheet if etree.QName(child).localname in _KEPT_IN_SHEET]
+    for child in [child for child in sheet if etree.QName(child).localname not in _KEPT_IN_SHEET]:
+        child.clear()  # lxml takes quadratic time to detach a large element
+        sheet.remove(child)
     for margin_text in sheet.iterfind("{*}headerFooter/*"):
         # Excel centres a footer that names no section, and openpyxl loses it.
         if margin_text.text and not margin_text.text.startswith(("&L", "&C", "&R")):
