@@ -142,6 +142,6 @@ def _propose_name(survey: Survey) -> str:
         survey.grid.texts[survey.title] if survey.title else survey.sheet.title, survey.communities
     )
     name = re.sub(
-        r"[(（][^()（）]*\{\{.*?[)）]|第?\{\{.*?\}\}(年度?|月份?|季度)?份?|\s", "", title
+        r"[(（][^()（）]*(\{\{|第\s*期).*?[)）]|第?\{\{.*?\}\}(年度?|月份?|季度)?份?|\s", "", title
     )  # zh only
     return name[-40:]

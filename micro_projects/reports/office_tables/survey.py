@@ -39,6 +39,7 @@ _TITLE = re.compile(
 _PAGE_NUMBER = re.compile(r"(&[PNDT]|[第页共/\s,，—-]|Page|of)*")  # zh only
 _FIGURE = re.compile(r"[\d.,%e+-]+")
 _MAIN_AMOUNTS = ("value", "spending", "approved")
+_BY_HAND = re.compile("签[字名章]|盖章")  # zh only
 _COUNTED = re.compile("金额|资金|经费|投资|元|人数|人次|户数|数量|面积")  # zh only
 
 
@@ -282,7 +283,7 @@ class Survey:
 
     def _propose_meaning(self, column: Column, taken: Collection[str]) -> str:
         levels = self.headings[column.index]
-        if column.index in self.grid.hidden_columns or not levels:
+        if column.index in self.grid.hidden_columns or not levels or _BY_HAND.search(levels[-1]):
             return ""
         meaning = meanings.match_heading(self.listing, levels)
         if column.formula and (not meaning or meaning in taken or meaning == "paid_rate"):
