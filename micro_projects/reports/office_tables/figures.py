@@ -10,7 +10,7 @@ from typing import NamedTuple
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.money_words import in_words
 from micro_projects.reports.office_tables import formulas
-from micro_projects.reports.office_tables.meanings import TYPED, UNITS, VOCABULARIES, Meaning
+from micro_projects.reports.office_tables.meanings import UNITS, VOCABULARIES, Meaning
 from micro_projects.reports.office_tables.setup import Column, Setup
 from micro_projects.tables.choices import letter
 
@@ -67,7 +67,7 @@ def compute_total(setup: Setup, records: Sequence[Record], rows: Sequence[Cells]
         numbers = [value for value in values if isinstance(value, Decimal)]
         # A zero under a column that nobody has typed would be a statement.
         if is_added(column, meaning) and (
-            numbers or meaning.kind == "money" or (column.meaning == "formula" and not rows)
+            numbers or meaning.kind == "money" or (column.meaning != "typed_number" and not rows)
         ):
             total[column.index] = sum(numbers, Decimal(0))
         elif column.meaning == "paid_rate":
@@ -145,14 +145,15 @@ def _scale(amount: Money, column: Column) -> Decimal:
 def _convert(setup: Setup, column: Column, record: Record, serial: int) -> Value:
     if column.meaning == "serial":
         return serial
-    if column.meaning in TYPED:
-        text = record.typed.get(column.heading, "")
-        number = parse_number(text) if column.meaning == "typed_number" else None
-        return text or None if number is None else number
+    typed = record.typed.get(column.heading, "")
+    if column.meaning == "typed_number" and (number := parse_number(typed)) is not None:
+        return number
     value = record.values.get(column.meaning)
     if column.meaning in VOCABULARIES:
         return setup.words.get(str(value))
-    return _scale(value, column) if isinstance(value, Money) else None if value == "" else value
+    if value is None or value == "":
+        return typed or None
+    return _scale(value, column) if isinstance(value, Money) else value
 
 
 def _sort_formulas(setup: Setup) -> list[Column]:

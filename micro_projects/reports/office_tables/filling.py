@@ -11,7 +11,7 @@ from lxml import etree
 
 from micro_projects.reports.office_tables import figures, formulas, texts
 from micro_projects.reports.office_tables.figures import Cells, Record, Value
-from micro_projects.reports.office_tables.grid import list_column_dimensions, read_grid
+from micro_projects.reports.office_tables.grid import read_grid
 from micro_projects.reports.office_tables.layout import list_spans
 from micro_projects.reports.office_tables.meanings import UNITS
 from micro_projects.reports.office_tables.opening import open_workbook
@@ -20,10 +20,7 @@ from micro_projects.reports.office_tables.stacking import Stack, iter_margin_tex
 from micro_projects.reports.spreadsheet import MAX_ROW_POINTS, count_lines, write_text
 from micro_projects.tables.reproducible_output import pin_timestamps
 
-_POINTS_PER_WIDTH = 5.25
-"""Of a column's unit of width in Calibri 11. Chinese default fonts are wider, so text is sure to fit."""
 _LINE_SPACING = 1.4
-_DEFAULT_WIDTH = 8.43
 _DEFAULT_FONT_SIZE = 11
 
 
@@ -158,11 +155,9 @@ class _Writer:
     def _measure_columns(self) -> dict[int, tuple[int, float]]:
         """Return how many half-width characters fit into a line of each cell, and its font's size."""
         source = self._stack.source
-        widths = {index: dimension.width for index, dimension in list_column_dimensions(source).items()}
-        default = source.sheet_format.defaultColWidth or _DEFAULT_WIDTH
         room = {}
         for span in self._spans:
-            points = sum(widths.get(index) or default for index in span) * _POINTS_PER_WIDTH
+            points = sum(map(self._stack.measure_column, span))
             size = source.cell(self._models[0], span.start).font.sz or _DEFAULT_FONT_SIZE
             room[span.start] = max(int(2 * (points - 2) / size), 2), size
         return room

@@ -1,6 +1,6 @@
 """The forms on which a table is uploaded, confirmed and typed in."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from hashlib import sha256
 from typing import Any
@@ -113,6 +113,8 @@ class SetupForm(RowsForm):
         ],
     )
 
+    with_earlier_years = BooleanField(_l("也列出往年项目在本年的付款或移交"))
+
     survey: Survey
     is_reviewed = False
     """Whether the clerk has seen every question. Other rows or another sheet bring new ones."""
@@ -155,6 +157,7 @@ class SetupForm(RowsForm):
         return Setup(
             survey.listing,
             self.span.data == "month",
+            self.with_earlier_years.data and LISTINGS[survey.listing].spans_years,
             survey.layout,
             columns,
             words,
@@ -187,8 +190,9 @@ def build_setup_form(survey: Survey, name: str, posted: Mapping[str, str]) -> Se
         proposals = {key: value for key, value in proposals.items() if not key.startswith("picture_")}
     else:
         answers = {key: posted[key] for key in ("csrf_token",) if key in posted}
-    if posted.get("listing_shown") != survey.listing:
+    if answers.get("listing_shown") != survey.listing:
         answers.pop("span", None)
+        answers["with_earlier_years"] = "y" * survey.proposes_earlier_years
     for column in survey.columns:
         if posted.get(f"heading_{column.index}") != shown[f"heading_{column.index}"]:
             answers.pop(f"meaning_{column.index}", None)
@@ -264,18 +268,17 @@ def name_typed_field(key: CellKey) -> str:
 
 
 def build_typing_form(
-    rows: Mapping[tuple[int, str], str], columns: Sequence[Column], held: Mapping[str, object]
+    rows: Mapping[tuple[int, str], str], cells: Mapping[CellKey, Column], held: Mapping[str, object]
 ) -> Form:
-    """Return a form with a field for each typed column of these labelled rows. `held` is by field name."""
+    """Return a form with a field for each cell of these labelled rows. `held` is by field name."""
     fields = {}
-    for row, label in rows.items():
-        for column in columns:
-            caption = f"{label} · {column.heading}"
-            fields[name_typed_field((*row, column.heading))] = (
-                StringField(caption, [Optional(), _require_number], filters=[to_half_width])
-                if column.meaning == "typed_number"
-                else TextAreaField(caption, [at_most(500)])
-            )
+    for cell, column in cells.items():
+        caption = f"{rows[cell[:2]]} · {texts.show(column.heading)}"
+        fields[name_typed_field(cell)] = (
+            StringField(caption, [Optional(), _require_number], filters=[to_half_width])
+            if column.meaning == "typed_number"
+            else TextAreaField(caption, [at_most(500)])
+        )
     form: Form = type("TypingForm", (Form,), fields)(data=held)
     return form
 

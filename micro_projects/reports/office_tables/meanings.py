@@ -47,15 +47,16 @@ STAGES = {
 }
 VOCABULARIES: Mapping[str, Mapping[str, str]] = {"stage": STAGES, "kind": KINDS}
 """The meanings whose values an office has its own words for, with ours."""
-_UNDER_WAY = "(实施|施工|进行|推进|开展|建设|执行|办理)中|正在(实施|施工|推进|进行)|在[建办]"  # zh only
+_UNDER_WAY = "(实施|进行|推进|开展|执行|办理)中|正在(实施|推进|进行)|在办"  # zh only
+_NOT_STARTED = "[未待](开工|启动|实施|开始|开展|动工)"  # zh only
 _OFFICE_WORDS = {
     "preparing": (
         "筹备|准备|前期|采购|招标|比选|询价",
-        "[未待](开工|启动|实施|开始|开展|动工)",
+        _NOT_STARTED,
         "已?立项$",
     ),  # zh only
-    "contracted": ("已签", _UNDER_WAY),  # zh only
-    "executing": (_UNDER_WAY, "已(开工|启动)"),  # zh only
+    "contracted": ("已签", _UNDER_WAY, _NOT_STARTED),  # zh only
+    "executing": (_UNDER_WAY, "(施工|建设)中|正在施工|在建|已(开工|启动)"),  # zh only
     "suspended": ("暂停|停工|暂缓|中止",),  # zh only
     "done": ("[待未]验收|验收中", "^已?[完竣]工$"),  # zh only
     "accepted": ("待[结决]算|已验收|验收(合格|通过)", "^已?[完竣]工$", "^已?完成$"),  # zh only
@@ -81,6 +82,10 @@ TYPED = {
     "typed": Meaning(N_("在本站填写：文字")),
     "typed_number": Meaning(N_("在本站填写：数字"), "number"),
 }
+OFTEN_MISSING = frozenset(
+    "started_on due_on done_on signed_on content beneficiaries location progress voucher model".split()
+)
+"""Meanings that the records need not give, and that staff can type where they do not."""
 FORMULA = Meaning(N_("按原表的公式计算"), "number")
 _AREA = {
     "serial": Meaning(N_("序号"), "number", "序号?|编号|No\\.?"),  # zh only
@@ -199,6 +204,8 @@ class Listing(NamedTuple):
     meanings: Mapping[str, Meaning]
     is_monthly: bool = False
     """Whether such a table usually has only the rows of its month."""
+    spans_years: bool = False
+    """Whether it can also list what happened this year in the projects of earlier ones."""
 
 
 LISTINGS = {
@@ -217,6 +224,7 @@ LISTINGS = {
         N_("一笔项目付款"),
         _MOVEMENT | {"spending": Meaning(N_("支出"), "money", f"{_SPENDING}|金额")},  # zh only
         is_monthly=True,
+        spans_years=True,
     ),
     "assets": Listing(
         N_("一项移交的资产"),
@@ -242,6 +250,7 @@ LISTINGS = {
             "contractor": _CONTRACTOR,
             "accepted_on": _ACCEPTED_ON,
         },
+        spans_years=True,
     ),
 }
 
@@ -252,6 +261,7 @@ def list_meanings(listing: str) -> dict[str, Meaning]:
 
 def match_heading(listing: str, levels: Sequence[str]) -> str:
     """Return the meaning that a column's headings name, or ""."""
+    levels = [re.sub("^其中[:：]?(?=[本当]月)", "", level) for level in levels]  # zh only
     # Last month's table names its month, and a stored one has the placeholder.
     whole = [
         normalize_heading(

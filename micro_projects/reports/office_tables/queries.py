@@ -1,7 +1,7 @@
 """Find an area's tables, and load what one holds for a month."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from functools import cached_property
 from typing import NamedTuple
@@ -18,9 +18,10 @@ from micro_projects.reports.office_tables.models import OfficeTable, TypedCell
 from micro_projects.reports.office_tables.period import Period
 from micro_projects.reports.office_tables.records import load_records
 from micro_projects.reports.office_tables.setup import Setup
-from micro_projects.reports.scope import Scope
+from micro_projects.reports.scope import Scope, load_years
 
 MOST_RECORDS = 10_000
+_MOST_EARLIER_YEARS = 5
 type CellKey = tuple[int, str, str]
 """A `TypedCell`'s area, row and heading."""
 
@@ -71,9 +72,16 @@ class Filing:
     def since(self) -> date:
         return self.period.first_day if self.setup.is_monthly else date.min
 
-    def load_records(self, *, with_values: bool = True) -> list[Record]:
-        meanings = {column.meaning for column in self.setup.columns if with_values}
-        return load_records(self.scope, self.setup.listing, self.period, meanings)
+    def load_records(self) -> list[Record]:
+        scope, setup = self.scope, self.setup
+        meanings = {column.meaning for column in setup.columns}
+        records = load_records(scope, setup.listing, self.period, meanings)
+        if not setup.with_earlier_years:
+            return records
+        for year in [year for year in load_years(scope.place) if year < scope.year][:_MOST_EARLIER_YEARS]:
+            older = load_records(replace(scope, year=year), setup.listing, self.period, meanings)
+            records += (record for record in older if record.day.year >= scope.year)
+        return sorted(records, key=lambda record: record.day)
 
     def describe(self, today: date) -> dict[str, str]:
         """Return the values of the placeholders."""

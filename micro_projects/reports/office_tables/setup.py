@@ -6,7 +6,7 @@ from dataclasses import asdict, dataclass
 from typing import Self
 
 from micro_projects.reports.office_tables.layout import Layout
-from micro_projects.reports.office_tables.meanings import TYPED, Meaning, list_meanings
+from micro_projects.reports.office_tables.meanings import OFTEN_MISSING, TYPED, Meaning, list_meanings
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +25,7 @@ class Column:
 class Setup:
     listing: str
     is_monthly: bool
+    with_earlier_years: bool
     layout: Layout
     columns: Sequence[Column]
     words: Mapping[str, str]
@@ -34,7 +35,9 @@ class Setup:
 
     @property
     def typed_columns(self) -> list[Column]:
-        return [column for column in self.columns if column.meaning in TYPED]
+        return [
+            column for column in self.columns if column.meaning in TYPED or column.meaning in OFTEN_MISSING
+        ]
 
     def list_filled(self) -> list[tuple[Column, Meaning]]:
         meanings = list_meanings(self.listing)

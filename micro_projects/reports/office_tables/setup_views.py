@@ -94,6 +94,7 @@ def _set_up(scope: Scope, table: OfficeTable | None) -> ResponseReturnValue:
             token=token,
             extra=format_refusal_lines(refused),
             letter=letter,
+            LISTINGS=LISTINGS,
             SUMMARIES=SUMMARIES,
             VOCABULARIES=VOCABULARIES,
             PLACEHOLDERS=texts.PLACEHOLDERS,

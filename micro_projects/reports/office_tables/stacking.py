@@ -19,6 +19,10 @@ SHEET_NAME = "sheet"
 MOST_ROWS_BELOW = 40
 _MARGINS = ("oddHeader", "oddFooter", "evenHeader", "evenFooter", "firstHeader", "firstFooter")
 _PAGE_SETUP = ("orientation", "paperSize", "paperWidth", "paperHeight", "scale", "fitToWidth", "pageOrder")
+_A4_POINTS, _A3_POINTS = (595, 842), (842, 1191)
+_DEFAULT_WIDTH = 8.43
+_POINTS_PER_WIDTH = 5.25
+"""Of a column's unit of width in Calibri 11. With a Chinese default font it is a seventh more."""
 _STYLE_PARTS = ("font", "fill", "border", "alignment", "number_format")
 
 
@@ -41,6 +45,7 @@ class Stack:
         self.layout = layout.resize(rows)
         self.columns = find_columns(grid, layout.heading)
         self.sheet = source.parent.create_sheet()
+        self._dimensions = list_column_dimensions(source)
         self._styles: dict[object, str] = {}
         self._merges: list[Area] = []
         self._last = (self.layout.body_last, self.columns[-1])
@@ -78,7 +83,7 @@ class Stack:
             for area in self.grid.merges
             if area.bottom < self._old.body_first or self._old.body_last < area.top <= bottom
         )
-        for column, own in list_column_dimensions(self.source).items():
+        for column, own in self._dimensions.items():
             dimension = self.sheet.column_dimensions[letter(column - 1)]
             dimension.width, dimension.hidden = own.width, own.hidden
         self._copy_print_setup(texts)
@@ -95,6 +100,12 @@ class Stack:
                     is_foreign = rows or re.search(r"[!\[]|\$\d", formula)
                     if not is_foreign and {*re.findall('"(.*?)"', formula)} <= {"", *words}:
                         self.sheet.conditional_formatting.add(cells, rule)
+
+    def measure_column(self, column: int) -> float:
+        """Return a column's width in points."""
+        dimension = self._dimensions.get(column)
+        width = dimension.width if dimension else self.source.sheet_format.defaultColWidth
+        return float((width or _DEFAULT_WIDTH) * _POINTS_PER_WIDTH)
 
     def name_body(self, first: int, last: int) -> str:
         return f"{name_cell(self.layout.body_first, first)}:{name_cell(self.layout.body_last, last)}"
@@ -144,6 +155,17 @@ class Stack:
             elif text:
                 write_text(cell, text)
 
+    def _spills_over(self) -> bool:
+        """Return whether a sheet that nobody set up for printing would put a few columns on pages of their own."""
+        source, setup = self.source, self.source.page_setup
+        if setup.scale not in (None, 100) or source.print_title_cols or source.col_breaks.brk:
+            return False
+        sides = _A3_POINTS if setup.paperSize == int(source.PAPERSIZE_A3) else _A4_POINTS
+        room = sides[setup.orientation == "landscape"] - 72 * (
+            source.page_margins.left + source.page_margins.right
+        )
+        return bool(0.85 * room < sum(map(self.measure_column, self.columns)) < 2 * room)
+
     def _copy_print_setup(self, texts: Mapping[str, str]) -> None:
         from openpyxl.worksheet.cell_range import MultiCellRange
 
@@ -156,7 +178,7 @@ class Stack:
         for name in _PAGE_SETUP:
             setattr(sheet.page_setup, name, getattr(source.page_setup, name))
         fitting = source.sheet_properties.pageSetUpPr
-        sheet.sheet_properties.pageSetUpPr.fitToPage = fitting and fitting.fitToPage
+        sheet.sheet_properties.pageSetUpPr.fitToPage = (fitting and fitting.fitToPage) or self._spills_over()
         sheet.page_setup.fitToHeight = 0  # a long list on one page would be illegible
         titles = [int(row) for row in re.findall(r"\d+", source.print_title_rows or "")]
         if not titles or titles[-1] >= self._old.body_first:

@@ -40,6 +40,7 @@ _PAGE_NUMBER = re.compile(r"(&[PNDT]|[第页共/\s,，—-]|Page|of)*")  # zh on
 _FIGURE = re.compile(r"[\d.,%e+-]+")
 _MAIN_AMOUNTS = ("value", "spending", "approved")
 _BY_HAND = re.compile("签[字名章]|盖章")  # zh only
+_EXAMPLE = re.compile(r"[(（]?(填写)?[示样范]?例(如|\d?[)）:：]|\d?$)")  # zh only
 _COUNTED = re.compile("金额|资金|经费|投资|元|人数|人次|户数|数量|面积")  # zh only
 
 
@@ -103,12 +104,20 @@ class Survey:
         known = self.chosen_listing or (self.earlier and self.earlier.listing)
         return known or meanings.guess_listing(list(self.headings.values()))
 
+    @property
+    def proposes_earlier_years(self) -> bool:
+        """A table that does not name a budget year is about a period, whichever year's money was spent in it."""
+        if self.earlier and self.earlier.listing == self.listing:
+            return self.earlier.with_earlier_years
+        return not (self.title and "年度" in self.grid.texts[self.title])  # zh only
+
     @cached_property
     def old_values(self) -> set[str]:
         """What the rows say, apart from their numbering. It is empty for a blank form."""
         return {
             text.strip()
             for row in self.layout.body
+            if not any(map(_EXAMPLE.match, self.grid.rows.get(row, {}).values()))
             for text in self.grid.rows.get(row, {}).values()
             if len(text.strip()) > 1 and not re.fullmatch(r"\d{1,3}|[….\s]+|[合小]\s*计", text)  # zh only
         }
@@ -321,7 +330,7 @@ class Survey:
     def _capitals(self) -> dict[int, Position]:
         """The cell for an amount in capitals, by row: a wide one after its label, or else the label's own."""
         cells = {}
-        for (row, column), text in self.grid.texts.items():
+        for (row, column), text in sorted(self.grid.texts.items()):
             if row > self.layout.body_last and re.match(r".{0,8}大写", text) and "{{" not in text:  # zh only
                 beside = self.grid.get_area(row, self.grid.get_area(row, column).right + 1)
                 cells[row] = (row, beside.left if beside.right > beside.left else column)
@@ -333,8 +342,8 @@ class Survey:
         if self._is_heading(cell):
             return self._generalise_heading(text) if re.search(r"\d\s*[年月]|\{\{", text) else None  # zh only
         amounts = [column.index for column in self.columns if column.meaning in _MAIN_AMOUNTS]
-        if cell == self._capitals.get(row) and amounts:
-            return texts.propose_capitals(text, letter(amounts[0] - 1))
+        if cell == self._capitals.get(row):
+            return texts.propose_capitals(text, letter(amounts[0] - 1) if amounts else "")
         if (row in self.layout.summaries.values() or row in self._capitals) and column in self.width:
             return None if _FIGURE.fullmatch(text) else texts.propose_summary_label(text)
         if cell == self.title:

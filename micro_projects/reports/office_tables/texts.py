@@ -82,6 +82,8 @@ def list_unknown(text: str) -> list[str]:
 
 def fill(text: str, values: Mapping[str, str]) -> str:
     """A column without a total leaves its placeholder blank."""
+    if values["街镇"] == values["单位"]:  # zh only
+        text = text.replace("{{街镇}}{{单位}}", "{{单位}}")  # zh only
     if not values["年月"].startswith(values["年度"]):  # zh only
         # Payments run on after the budget year, and a title with that year must not claim their month.
         text = text.replace("{{月}}月", "{{年月}}")  # zh only
@@ -119,6 +121,7 @@ def replace_periods(text: str) -> str:
 
 def propose_title(text: str, communities: Collection[str]) -> str:
     """Return a title that suits any month and any of the communities."""
+    text = re.sub(rf"{_GAP}{{2,12}}(街道|镇)", "{{街镇}}", text)  # zh only
     for name in communities:
         text = text.replace(name, "{{单位}}")  # zh only
     text = re.sub(r"第\s*\d+\s*期", "第  期", text)  # zh only
@@ -126,9 +129,9 @@ def propose_title(text: str, communities: Collection[str]) -> str:
 
 
 def propose_capitals(text: str, column: str) -> str:
-    """Return the words before an amount in capitals, followed by that of a column's total."""
+    """Return the words before an amount in capitals, followed by that of a column's total if there is one."""
     words = re.match(r"(.*大写[)）]?[:：]?)?\s*(人民币[:：]?)?", text)  # zh only
-    return f"{words[0] if words else ''}{{{{{column}列大写}}}}"  # zh only
+    return (words[0] if words else "") + (column and f"{{{{{column}列大写}}}}")  # zh only
 
 
 def propose_summary_label(text: str) -> str:
@@ -167,6 +170,8 @@ def propose(
             start = dated if is_above else _BLANK_DAY
         elif old_values:
             start = role if _FIXED.fullmatch(role) else ""
+        else:
+            start = re.sub(rf"(?<=共){_GAP}{{1,12}}(?=[个项笔条])", "{{条数}}", start)  # zh only
     labels, values = parts[::2], parts[1::2]
     for index, label in enumerate(labels[1:], 1):
         # Without a space between them, a name runs into the next label.
@@ -196,8 +201,8 @@ def _propose_value(label: str, value: str, is_above: bool, is_filled: bool) -> s
         return "{{截止日期}}" + spaces  # zh only
     if is_above and re.search("(月份|期间|所属期|报告期)$", name):  # zh only
         return "{{年月}}" + spaces  # zh only
-    if re.fullmatch(rf"\s*{_DAY}\s*", value):
-        return _BLANK_DAY + spaces
+    if dated_seal := re.fullmatch(rf"(\s*+(?:[(（]?[盖签][章字名][)）]?)?)\s*{_DAY}\s*", value):  # zh only
+        return dated_seal[1] + _BLANK_DAY + spaces
     if is_filled or _PERSON_LABEL.search(name):
         return re.sub(r"[^\s_]", "  ", value)  # the room for the next signature
     return value

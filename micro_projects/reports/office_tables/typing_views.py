@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from datetime import datetime
-from itertools import product
 from typing import Any
 
 from flask import flash, render_template, request, url_for
@@ -14,6 +13,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.office_tables import actions, queries, texts
 from micro_projects.reports.office_tables.forms import build_typing_form, name_typed_field
+from micro_projects.reports.office_tables.meanings import TYPED
 from micro_projects.reports.office_tables.queries import Filing
 from micro_projects.reports.office_tables.views import (
     TABLES,
@@ -64,16 +64,31 @@ class _Page:
 
     def __init__(self, filing: Filing) -> None:
         self._filing, columns = filing, filing.setup.typed_columns
-        records = (record for record in filing.load_records(with_values=False) if record.day >= filing.since)
-        labels = {(record.place_id, record.key): record.label for record in records}
+        records = {(row.place_id, row.key): row for row in filing.load_records() if row.day >= filing.since}
+        gaps = {
+            key: cells
+            for key, row in records.items()
+            if (
+                cells := {
+                    (*key, column.heading): column for column in columns if not row.values.get(column.meaning)
+                }
+            )
+        }
         start, size = paging.after_id(), max(_FIELDS_ON_PAGE // max(len(columns), 1), 1)
-        shown = list(labels)[start : start + size]
-        if request.method == "POST" and columns:  # rows may have come since the page was opened
-            shown = [row for row in labels if name_typed_field((*row, columns[0].heading)) in request.form]
-        self._rows = {(filing.scope.place.id, ""): _("各行相同的内容")} | {row: labels[row] for row in shown}
-        self.cells = [(*row, column.heading) for row, column in product(self._rows, columns)]
-        self.form = build_typing_form(self._rows, columns, record_values(self.read_held()))
-        self.next_url = self._link(start + size) if start + size < len(labels) else ""
+        is_posted = request.method == "POST"
+        shown = list(gaps) if is_posted else list(gaps)[start : start + size]
+        everyone = (filing.scope.place.id, "")
+        self.cells = {(*everyone, column.heading): column for column in columns if column.meaning in TYPED}
+        self.cells |= {cell: column for key in shown for cell, column in gaps[key].items()}
+        if is_posted:  # rows and gaps may have come since the page was opened
+            self.cells = {
+                cell: column for cell, column in self.cells.items() if name_typed_field(cell) in request.form
+            }
+        self._rows = {
+            cell[:2]: records[cell[:2]].label if cell[1] else _("各行相同的内容") for cell in self.cells
+        }
+        self.form = build_typing_form(self._rows, self.cells, record_values(self.read_held()))
+        self.next_url = self._link(start + size) if start + size < len(gaps) else ""
         self._previous_url = self._link(max(start - size, 0)) if start else ""
 
     def read_held(self) -> Mapping[str, str]:

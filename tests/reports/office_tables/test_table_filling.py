@@ -192,6 +192,31 @@ def test_assets_come_from_handovers_that_stand(ramp, staff):
     ]
 
 
+def test_a_month_lists_the_handovers_of_earlier_years_unless_the_table_is_about_a_budget_year(ramp, staff):
+    ramp.pass_days(220)
+    record(ramp, paper(ramp, "handover", maintainer="物业处"))
+    staff.url = staff.url.replace("2026", "2027")
+    for title, listed in (("资产移交表", ["小区无障碍坡道", 94_000]), ("2026年度资产表", [None, None])):
+        table = staff.add(make_table(title, "资产名称|原值（元）|管护单位"))
+        assert read_rows(staff.download(table, month_of(ramp)), 3)[0][:2] == listed
+
+
+def test_a_day_that_no_record_gives_can_be_typed_and_no_other(ramp, staff):
+    table, month = staff.add(make_blank("项目名称|开工时间|计划完成时间")), month_of(ramp)
+    staff.type(staff.open_typing(table, month), {0: "4月20日", 2: "年底"})
+    first, second, _total = read_rows(staff.download(table, month), 4)
+    assert (first[1], type(first[2]), second[1:]) == ("4月20日", datetime, [None, "年底"])
+
+
+def test_a_table_that_would_spill_over_its_page_is_fitted_to_its_width(staff):
+    for columns, is_fitted in ((3, False), (12, True), (30, False)):
+        table = staff.add(make_table([f"第{number}栏" for number in range(columns)]), name=f"{columns}栏")
+        assert (
+            bool(read_sheet(staff.download(table, "2026-01")).sheet_properties.pageSetUpPr.fitToPage)
+            == is_fitted
+        )
+
+
 @pytest.mark.fast
 def test_an_unstated_unit_must_be_chosen_and_no_answer_is_lost(ramp, staff):
     page = staff.upload(make_table("表", "事项|盘子|立项金额", "", ruled="A2:C3"))

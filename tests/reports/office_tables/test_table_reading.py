@@ -125,6 +125,7 @@ def test_the_list_is_found_however_it_is_laid_out(body, layout):
     [
         ("资金支付情况/累计", "paid"),
         ("截至5月底累计支付（元）", "paid"),
+        ("支出情况/其中：本月", "paid_month"),
         ("5月支付", "paid_month"),
         ("计划/完成时间", "due_on"),
         ("结算金额", "final"),
@@ -144,6 +145,20 @@ def test_a_unit_is_only_ever_read_from_the_sheet():
         make_table("5万元以下项目表", "项目名称|立项金额|合同金额（万元）|已支付/元", "甲|3|3|30000")
     )
     assert [column.unit for column in found.columns[1:]] == ["", "ten_thousand", "yuan"]
+
+
+def test_an_example_row_leaves_a_form_blank_and_its_wording_kept():
+    found = survey(
+        make_table(
+            "表", "____街道____社区||本期共  个项目", HEADINGS, "例|某小区扶手|3000", "合计", "其他事项"
+        )
+    )
+    assert [text.proposed for text in found.texts[1:-1]] == [
+        "{{街镇}}{{单位}}",
+        "本期共{{条数}}个项目",
+        "合计",
+        "其他事项",
+    ]
 
 
 SHEET = "xl/worksheets/sheet1.xml"
@@ -208,6 +223,7 @@ def test_a_title_loses_its_period_and_community(title, proposed):
         ("书记 马旧国", False, "书记"),
         ("居监委主任（签字）", False, "居监委主任（签字）"),
         ("石桥社区 2026年11月", True, "{{单位}} {{年月}}"),
+        ("社区意见：\n（盖章） 2026年5月1日", False, "社区意见： （盖章） 年 月 日"),
         ("分管领导（签字）", False, "分管领导（签字）"),
     ],
 )
