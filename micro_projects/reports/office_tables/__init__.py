@@ -1,6 +1,6 @@
 """An office's own Excel table, uploaded once and filled in for any month.
 
-Setting up: `opening` admits the file, `layout` finds its list, `survey` proposes what its columns and texts mean, and
-`emptying` makes the copy that is stored. Downloading: `rows` loads the values, and `filling` writes them. Both copy the
-sheet with `stacking`.
+Setting up: `opening` admits the file, `layout` finds its list, `survey` and `surroundings` propose what its columns and
+texts mean, and `emptying` makes the copy that is stored. Downloading: `records` loads the values, `figures` converts
+and totals them, and `filling` writes them. Both copy the sheet with `stacking`.
 """

@@ -10,18 +10,20 @@ from micro_projects.reports.office_tables import formulas
 from micro_projects.reports.office_tables.meanings import VOCABULARIES
 from micro_projects.reports.office_tables.setup import Setup
 from micro_projects.reports.office_tables.stacking import SHEET_NAME, Stack
+from micro_projects.reports.office_tables.surroundings import Surroundings
 from micro_projects.reports.office_tables.survey import Survey
 from micro_projects.tables.reproducible_output import to_xlsx_bytes
 
 
 def empty(
-    survey: Survey, setup: Setup, texts: Mapping[str, str], pictures: Collection[str]
+    surroundings: Surroundings, setup: Setup, texts: Mapping[str, str], pictures: Collection[str]
 ) -> tuple[bytes, Setup]:
     """Return the workbook and its set-up. The second row is the model for a list's last, whose line may be heavier."""
     from openpyxl.worksheet.datavalidation import DataValidation
 
+    survey = surroundings.survey
     stack = Stack(survey.sheet, survey.grid, setup.layout, 2)
-    stack.copy_frame(survey.fixed_texts | dict(texts))
+    stack.copy_frame(surroundings.fixed_texts | dict(texts))
     _add_model_rows(stack, survey)
     stack.copy_highlighting(list(setup.words.values()))
     for column in setup.columns:
@@ -33,7 +35,7 @@ def empty(
             cells = stack.name_body(column.index, column.index)
             stack.sheet.add_data_validation(DataValidation("list", choices, allow_blank=True, sqref=cells))
     for key in pictures:
-        picture = survey.pictures[key]
+        picture = surroundings.pictures[key]
         picture.anchor.pic = None  # its description and link
         stack.sheet.add_image(picture)
     return to_xlsx_bytes(stack.finish(texts.get(SHEET_NAME, ""))), replace(setup, layout=stack.layout)

@@ -37,6 +37,7 @@ from micro_projects.reports.office_tables.opening import MOST_ROWS
 from micro_projects.reports.office_tables.queries import CellKey
 from micro_projects.reports.office_tables.setup import Column, Setup
 from micro_projects.reports.office_tables.stacking import MOST_ROWS_BELOW
+from micro_projects.reports.office_tables.surroundings import Surroundings
 from micro_projects.reports.office_tables.survey import Survey, list_sheets
 from micro_projects.web.forms import Form, RowsField, at_most, required, to_half_width
 
@@ -116,6 +117,7 @@ class SetupForm(RowsForm):
     with_earlier_years = BooleanField(_l("也列出往年项目在本年的付款或移交"))
 
     survey: Survey
+    surroundings: Surroundings
     is_reviewed = False
     """Whether the clerk has seen every question. Other rows or another sheet bring new ones."""
 
@@ -161,7 +163,7 @@ class SetupForm(RowsForm):
             survey.layout,
             columns,
             words,
-            survey.list_corrections(self.read_texts()),
+            self.surroundings.list_corrections(self.read_texts()),
         )
 
     def read_texts(self) -> dict[str, str]:
@@ -169,16 +171,17 @@ class SetupForm(RowsForm):
             text.key: text.original
             if f"keep_{text.key}" in self and self[f"keep_{text.key}"].data
             else (self[f"text_{text.key}"].data or "").replace("\r\n", "\n").strip("\n")
-            for text in self.survey.texts
+            for text in self.surroundings.texts
         }
 
     def read_pictures(self) -> list[str]:
-        return [key for key in self.survey.pictures if self[f"picture_{key}"].data]
+        return [key for key in self.surroundings.pictures if self[f"picture_{key}"].data]
 
 
 def build_setup_form(survey: Survey, name: str, posted: Mapping[str, str]) -> SetupForm:
     """Return the form with the survey's proposals, and those posted answers that are still about the same thing."""
-    fields, proposals = _declare_fields(survey)
+    surroundings = Surroundings(survey)
+    fields, proposals = _declare_fields(survey, surroundings)
     is_monthly = survey.earlier.is_monthly if survey.earlier else LISTINGS[survey.listing].is_monthly
     shown = {"sheet_shown": survey.sheet.title, "listing_shown": survey.listing}
     shown |= {f"heading_{column.index}": _sign(survey.listing, column.heading) for column in survey.columns}
@@ -200,12 +203,12 @@ def build_setup_form(survey: Survey, name: str, posted: Mapping[str, str]) -> Se
     formdata = MultiDict({key: str(value) for key, value in (proposals | answers | shown).items()})
     form: SetupForm = type("SetupForm", (SetupForm,), fields)(formdata=formdata)
     form.sheet.choices = [SelectChoice(sheet, sheet) for sheet in list_sheets(survey.opened)]
-    form.survey = survey
+    form.survey, form.surroundings = survey, surroundings
     form.is_reviewed = all(key in answers for key in proposals if key.startswith(("meaning_", "text_")))
     return form
 
 
-def _declare_fields(survey: Survey) -> tuple[dict[str, Field], dict[str, object]]:
+def _declare_fields(survey: Survey, surroundings: Surroundings) -> tuple[dict[str, Field], dict[str, object]]:
     """Return the fields that depend on the sheet, and what is proposed for them."""
     fields: dict[str, Field] = {}
     proposals: dict[str, object] = {}
@@ -231,16 +234,16 @@ def _declare_fields(survey: Survey) -> tuple[dict[str, Field], dict[str, object]
         for value, ours in values.items():
             fields[f"word_{value}"] = StringField(_(ours), [at_most(30)])
             proposals[f"word_{value}"] = words.get(value, ours)
-    for text in survey.texts:
+    for text in surroundings.texts:
         label = _describe_position(text.key)
-        presence = [required()] if text.key in survey.fixed_texts else []  # a column needs its heading
+        presence = [required()] if text.key in surroundings.fixed_texts else []  # a column needs its heading
         fields[f"text_{text.key}"] = RowsField(
             label, [*presence, at_most(LONGEST_TEXT), _reject_unknown_placeholders]
         )
         proposals[f"text_{text.key}"] = text.proposed
         if text.original and text.proposed != text.original:
             fields[f"keep_{text.key}"] = BooleanField(_("保留原文"), description=text.original)
-    for key in survey.pictures:
+    for key in surroundings.pictures:
         fields[f"picture_{key}"] = BooleanField(_("保留%(cell)s处的图片", cell=key))
         if not survey.old_values:  # in a table that was handed in, it may be a seal
             proposals[f"picture_{key}"] = "y"

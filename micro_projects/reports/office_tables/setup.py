@@ -30,8 +30,8 @@ class Setup:
     columns: Sequence[Column]
     words: Mapping[str, str]
     """The office's word for each value of `VOCABULARIES` that a column shows."""
-    corrections: Mapping[str, Sequence[str]]
-    """What was proposed for a text and what the clerk made of it, by its position, for the file's next version."""
+    corrections: Mapping[str, str]
+    """What the clerk made of a text, by its position and a digest of its proposal, for the file's next version."""
 
     @property
     def typed_columns(self) -> list[Column]:

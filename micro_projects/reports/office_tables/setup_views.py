@@ -121,7 +121,7 @@ def _set_up(scope: Scope, table: OfficeTable | None) -> ResponseReturnValue:
         save,
         render,
         go_on,
-        ahead=lambda: empty(survey, form.read_setup(), form.read_texts(), form.read_pictures()),
+        ahead=lambda: empty(form.surroundings, form.read_setup(), form.read_texts(), form.read_pictures()),
     )
 
 

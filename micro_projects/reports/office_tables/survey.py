@@ -1,13 +1,12 @@
-"""What was found on an uploaded sheet, and what is proposed to the clerk for each column and text."""
+"""What was found on an uploaded sheet, and what is proposed to the clerk for each column."""
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from functools import cached_property
 from graphlib import CycleError, TopologicalSorter
-from itertools import islice
-from typing import Any, NamedTuple
+from typing import Any
 
 from micro_projects.kernel.refusal import require_found
 from micro_projects.reports.office_tables import formulas, meanings, refusals, texts
@@ -20,38 +19,23 @@ from micro_projects.reports.office_tables.layout import (
     list_spans,
     read_heading,
 )
-from micro_projects.reports.office_tables.opening import Opened, locate
+from micro_projects.reports.office_tables.opening import Opened
 from micro_projects.reports.office_tables.setup import Column, Setup
 from micro_projects.reports.office_tables.stacking import (
-    MOST_ROWS_BELOW,
-    SHEET_NAME,
-    iter_margin_texts,
     name_cell,
 )
 from micro_projects.tables.choices import letter
 
 MOST_SHEETS = 24
-MOST_TEXTS = 80
 _MOST_SHOWN_ROWS = 20
+_MOST_WORDS = 20
 _TITLE = re.compile(
     r"(表|台[账帐]|清单|明细|一览|汇总|日记账|登记簿|情况)\s*([(（][^()（）]*[)）]\s*)*$"
 )  # zh only
-_PAGE_NUMBER = re.compile(r"(&[PNDT]|[第页共/\s,，—-]|Page|of)*")  # zh only
-_FIGURE = re.compile(r"[\d.,%e+-]+")
-_MAIN_AMOUNTS = ("value", "spending", "approved")
 _BY_HAND = re.compile("签[字名章]|盖章")  # zh only
 _EXAMPLE = re.compile(r"[(（]?(填写)?[示样范]?例(如|\d?[)）:：]|\d?$)")  # zh only
+_NOT_COUNTED = re.compile("来源|情况|单位|渠道")  # zh only
 _COUNTED = re.compile("金额|资金|经费|投资|元|人数|人次|户数|数量|面积")  # zh only
-
-
-class Text(NamedTuple):
-    """A text outside the list. `key` says where, as `stacking.SHEET_NAME` describes."""
-
-    key: str
-    original: str
-    proposed: str
-    uncorrected: str | None = None
-    """What would have been proposed, had the clerk not corrected it in an earlier version."""
 
 
 def list_sheets(opened: Opened) -> list[str]:
@@ -117,7 +101,7 @@ class Survey:
         return {
             text.strip()
             for row in self.layout.body
-            if not any(map(_EXAMPLE.match, self.grid.rows.get(row, {}).values()))
+            if not _EXAMPLE.match(self.grid.get_shown(row, self.width.start))
             for text in self.grid.rows.get(row, {}).values()
             if len(text.strip()) > 1 and not re.fullmatch(r"\d{1,3}|[….\s]+|[合小]\s*计", text)  # zh only
         }
@@ -146,11 +130,13 @@ class Survey:
         """Each column with the meaning and unit that the sheet states, or that the clerk gave it before."""
         earlier = self.earlier.columns if self.earlier and self.earlier.listing == self.listing else ()
         answers = {column.heading: column for column in earlier}
+        stored_headings = {column.index: column.heading for column in earlier if self.is_stored}
         columns: list[Column] = []
         for index, levels in self.headings.items():
-            heading = "/".join(map(self._generalise_heading, levels))[:200]
+            heading = "/".join(map(self.generalise_heading, levels))[:200]
             if not heading or any(column.heading == heading for column in columns):
                 heading += f"@{letter(index - 1)}"
+            heading = stored_headings.get(index, heading)  # the clerk may have reworded its date
             column = Column(index, heading, formula=self._formulas.get(index, ""))
             unit = meanings.find_column_unit(levels) or self._stated_unit
             answer = answers.get(heading)
@@ -167,9 +153,8 @@ class Survey:
         """Return the words that a drop-down list or a heading offers for stages or kinds, or else the old rows'."""
         indexes = [column.index for column in self.columns if column.meaning == vocabulary]
         offered = [word for index in indexes for word in self.list_offered(index)]
-        return [*dict.fromkeys(offered or (word for index in indexes for word in self.list_values(index)))][
-            :20
-        ]
+        words = offered or [word for index in indexes for word in self.list_values(index)]
+        return [*dict.fromkeys(words)][:_MOST_WORDS]
 
     def list_offered(self, column: int) -> list[str]:
         cell = name_cell(self.plain_rows[0], column)
@@ -190,86 +175,28 @@ class Survey:
         }
 
     @cached_property
-    def texts(self) -> list[Text]:
-        """The texts that the clerk decides about. Any beyond `MOST_TEXTS` are not kept."""
-        found = islice(self._iter_texts(), MOST_TEXTS)
-        if self.is_stored:
-            return [text._replace(proposed=text.original) for text in found]
-        corrections = self.earlier.corrections if self.earlier else {}
-        return [
-            text._replace(proposed=correction[1], uncorrected=text.proposed)
-            if (correction := corrections.get(self._locate(text.key)))
-            and correction[0].split() == text.proposed.split()
-            else text
-            for text in found
-        ]
-
-    def list_corrections(self, answers: Mapping[str, str]) -> dict[str, list[str]]:
-        """Return the `Setup.corrections` once the clerk has given these texts."""
-        earlier = self.earlier.corrections if self.earlier and self.is_stored else {}
-        corrections = dict(earlier)
-        for text in self.texts:
-            where = self._locate(text.key)
-            proposed = (
-                earlier[where][0]
-                if where in earlier
-                else text.proposed
-                if text.uncorrected is None
-                else text.uncorrected
-            )
-            corrections[where] = [proposed, answers[text.key]]
-        return {where: pair for where, pair in corrections.items() if pair[0] != pair[1]}
-
-    def _locate(self, key: str) -> str:
-        """Return where a text is, in a way that does not depend on the length of the list."""
-        cell = re.fullmatch(r"([A-Z]+)(\d+)", key)
-        is_below = cell and int(cell[2]) > self.layout.body_last
-        return f"{cell[1]}+{int(cell[2]) - self.layout.body_last}" if cell and is_below else key
-
-    @cached_property
-    def fixed_texts(self) -> dict[str, str]:
-        """The headings and page numbers, by key."""
-        numbers = ((key, part.text) for key, part in iter_margin_texts(self.sheet) if part.text)
-        return {key: text for key, text in numbers if _PAGE_NUMBER.fullmatch(text)} | {
-            name_cell(*cell): text for cell, text in self.grid.texts.items() if self._is_heading(cell)
-        }
-
-    @cached_property
-    def pictures(self) -> dict[str, Any]:
-        """The pictures above the list, by where they begin. Lower ones are seals, signatures or old photographs."""
-        places = ((locate(picture), picture) for picture in self.opened.pictures[self.sheet.title])
-        return {name_cell(*at): picture for at, picture in places if at and at[0] < self.layout.heading_first}
-
-    @cached_property
     def title(self) -> Position | None:
         above = [cell for cell in sorted(self.grid.texts) if cell[0] < self.layout.heading_first]
         named = [cell for cell in above if _TITLE.search(self.grid.texts[cell])]
         plain = [cell for cell in above if not re.search("[:：]", self.grid.texts[cell])]
         return max(named or plain, key=lambda cell: self.sheet.cell(*cell).font.sz or 0, default=None)
 
-    def _is_heading(self, cell: Position) -> bool:
-        return cell[0] in self.layout.heading and cell[1] in self.width
-
     @cached_property
     def _has_one_period(self) -> bool:
         """Whether the headings name at most one month and one year, which are then the table's own."""
         named = "".join(level for levels in self.headings.values() for level in levels)
-        return all(
-            len({*re.findall(period, named)}) < 2 for period in (r"\d+月", r"\d{4}年", ".季度")
-        )  # zh only
+        periods = (r"\d+月", r"\d{4}年", ".季度")  # zh only
+        return all(len({*re.findall(period, named)}) < 2 for period in periods)
 
-    def _generalise_heading(self, text: str) -> str:
+    def generalise_heading(self, text: str) -> str:
         is_dated = self._has_one_period and re.search(r"\d", text)
         return texts.replace_periods(text) if is_dated else text
 
     @cached_property
     def _stated_unit(self) -> str:
         """The unit that the sheet gives for all amounts, if it gives just one."""
-        rows = (
-            cells
-            for row, cells in self.grid.rows.items()
-            if row not in (*self.layout.heading, *self.layout.body)
-        )
+        inside = {*self.layout.heading, *self.layout.body}
+        rows = (cells for row, cells in self.grid.rows.items() if row not in inside)
         stated = {meanings.find_unit(" ".join(cells.values())) for cells in rows} - {""}
         return stated.pop() if len(stated) == 1 else ""
 
@@ -300,60 +227,5 @@ class Survey:
         if meaning and meaning not in taken:
             return meaning
         inputs = {index for pattern in self._formulas.values() for index in formulas.list_inputs(pattern)}
-        is_number = _COUNTED.search("".join(levels)) and not re.search(
-            "来源|情况|单位|渠道", levels[-1]
-        )  # zh only
+        is_number = _COUNTED.search("".join(levels)) and not _NOT_COUNTED.search(levels[-1])
         return "typed_number" if is_number or column.index in inputs else "typed"
-
-    def _iter_texts(self) -> Iterator[Text]:
-        for cell, text in sorted(self.grid.texts.items()):
-            is_outside = cell[0] not in self.layout.body and cell[0] not in self.grid.hidden_rows
-            if is_outside and cell[0] <= self.layout.body_last + MOST_ROWS_BELOW:
-                proposed = self._propose_text(cell, text)
-                if proposed is not None:
-                    yield Text(name_cell(*cell), text, proposed)
-                if (
-                    (room := self._capitals.get(cell[0]))
-                    and room not in self.grid.texts
-                    and cell[1] < room[1]
-                ):
-                    yield Text(name_cell(*room), "", self._propose_text(room, "") or "")
-        for key, part in iter_margin_texts(self.sheet):
-            if part.text and not _PAGE_NUMBER.fullmatch(part.text):
-                text = re.sub("&[GZF]", "", part.text)  # a picture, and the old file's path and name
-                yield Text(
-                    key, text, texts.propose(text, is_above="Header" in key, old_values=self.old_values)
-                )
-        yield Text(SHEET_NAME, self.sheet.title, texts.propose_title(self.sheet.title, self.communities))
-
-    @cached_property
-    def _capitals(self) -> dict[int, Position]:
-        """The cell for an amount in capitals, by row: a wide one after its label, or else the label's own."""
-        cells = {}
-        for (row, column), text in sorted(self.grid.texts.items()):
-            if row > self.layout.body_last and re.match(r".{0,8}大写", text) and "{{" not in text:  # zh only
-                beside = self.grid.get_area(row, self.grid.get_area(row, column).right + 1)
-                cells[row] = (row, beside.left if beside.right > beside.left else column)
-        return cells
-
-    def _propose_text(self, cell: Position, text: str) -> str | None:
-        """Return None for a text that is no question: a heading without a date, or an old total."""
-        row, column = cell
-        if self._is_heading(cell):
-            return self._generalise_heading(text) if re.search(r"\d\s*[年月]|\{\{", text) else None  # zh only
-        amounts = [column.index for column in self.columns if column.meaning in _MAIN_AMOUNTS]
-        if cell == self._capitals.get(row):
-            return texts.propose_capitals(text, letter(amounts[0] - 1) if amounts else "")
-        if (row in self.layout.summaries.values() or row in self._capitals) and column in self.width:
-            return None if _FIGURE.fullmatch(text) else texts.propose_summary_label(text)
-        if cell == self.title:
-            return texts.propose_title(text, self.communities)
-        if self.grid.get_area(*cell).left > self.width[-1] or column in self.grid.hidden_columns:
-            return ""
-        return texts.propose(
-            text,
-            is_above=row < self.layout.heading_first,
-            old_values=self.old_values,
-            before=self.grid.get_shown(row, column - 1),
-            after=self.grid.get_shown(row, self.grid.get_area(*cell).right + 1),
-        )

@@ -246,8 +246,9 @@ def test_the_total_is_repeated_in_capitals(ramp, staff, old):
 
 
 def test_a_new_version_keeps_the_corrections_of_texts_that_are_unchanged(ramp, staff):
-    heading = ("表", "项目名称|地点|备注", "旧甲|旧一|旧")
+    heading = ("旧年表", "项目名称|地点|备注", "旧甲|旧一|旧")
     table = staff.add(make_table(*heading, "另有一句"), keep_A4="y", text_A1="月报")
+    assert "旧" not in db.session.scalar(select(OfficeTable.setup))
     staff.save(staff.visits.opens("worker1", f"{staff.url}/{table}/setup"), text_A1="新月报")
     staff.save(
         staff.upload(make_table(*heading, "旧乙|旧二|旧", "另有一句"), url=f"{staff.url}/{table}/setup")

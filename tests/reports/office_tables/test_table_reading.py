@@ -11,6 +11,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.office_tables import formulas, meanings, texts
 from micro_projects.reports.office_tables.layout import Layout
 from micro_projects.reports.office_tables.opening import open_workbook
+from micro_projects.reports.office_tables.surroundings import Surroundings
 from micro_projects.reports.office_tables.survey import Survey, find_list
 
 pytestmark = pytest.mark.fast
@@ -153,7 +154,7 @@ def test_an_example_row_leaves_a_form_blank_and_its_wording_kept():
             "表", "____街道____社区||本期共  个项目", HEADINGS, "例|某小区扶手|3000", "合计", "其他事项"
         )
     )
-    assert [text.proposed for text in found.texts[1:-1]] == [
+    assert [text.proposed for text in Surroundings(found).texts[1:-1]] == [
         "{{街镇}}{{单位}}",
         "本期共{{条数}}个项目",
         "合计",
