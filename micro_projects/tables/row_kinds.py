@@ -19,6 +19,12 @@ LEAVE_OUT = N_("不计入")
 UNSORTED = N_("“%(column)s”为“%(typed)s”，请选择这些行是否计入。")
 UNSORTED_BLANK = N_("“%(column)s”未填写，请选择这些行是否计入。")
 
+SORTING = "sorting"
+"""The key in `Choices.meanings` that says, by heading, whether an unknown column is one of kinds."""
+SORTING_HEADING = "分类列"  # zh only
+"""What `--value` calls that key."""
+SORTS, SORTS_NOTHING = N_("是"), N_("否")
+
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:

@@ -14,6 +14,7 @@ from micro_projects.kernel.text import clean_line
 from micro_projects.tables import Choices, Table
 from micro_projects.tables.choices import READ, SKIP
 from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.row_kinds import SORTING, SORTING_HEADING
 from micro_projects.web.import_memory import load_choices
 
 TOLD = add_import_flags
@@ -81,7 +82,7 @@ def parse_flags(table: Table, columns: Sequence[str]) -> Choices:
     for argument in get_flag("--value"):
         column, _, change = argument.partition(":")
         old, equals, new = change.rpartition("=")
-        key = keys.get(normalize_heading(column), "")
+        key = SORTING if column == SORTING_HEADING else keys.get(normalize_heading(column), "")
         _require_valid_flag(key and equals, f"{argument}: not COLUMN:OLD=NEW with one of {known_headings}")
         values.setdefault(key, {})[clean_line(old)] = clean_line(new)
     sheets = (argument.partition("=") for argument in get_flag("--sheet"))

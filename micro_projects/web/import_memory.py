@@ -10,6 +10,7 @@ from sqlalchemy import delete, select
 from micro_projects.extensions import db
 from micro_projects.tables import Choices, Layout, Table, cell_types
 from micro_projects.tables.choices import READ
+from micro_projects.tables.row_kinds import SORTING
 from micro_projects.web.models import ImportMapping
 from micro_projects.web.transactions import begin_write
 
@@ -64,6 +65,8 @@ def _filter_reusable_choices(table: Table, choices: Choices) -> Choices:
         if (column.kind.words or column.kind is cell_types.TEXT) and column.key not in _PERSONAL
         if (meanings := {old: new for old, new in choices.meanings.get(column.key, {}).items() if old})
     }
+    if sorting := choices.meanings.get(SORTING):
+        values[SORTING] = dict(sorting)
     # Which of several similar sheets to read is a new question each time.
     sheets = {name: kind for name, kind in choices.sheets.items() if kind != READ}
     return Choices(choices.columns, sheets, values)

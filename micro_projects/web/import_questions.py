@@ -13,7 +13,15 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Choices, Layout, Table, cell_types
 from micro_projects.tables.choices import SourceColumn
 from micro_projects.tables.columns import normalize_heading
-from micro_projects.tables.row_kinds import COUNT, LEAVE_OUT, LeftOut
+from micro_projects.tables.row_kinds import (
+    COUNT,
+    LEAVE_OUT,
+    SORTING,
+    SORTING_HEADING,
+    SORTS,
+    SORTS_NOTHING,
+    LeftOut,
+)
 from micro_projects.tables.rows import Fault
 from micro_projects.web.import_choices import NOTHING
 
@@ -145,6 +153,7 @@ def build_column_questions(
         choices,
         _qualify_labels(layouts),
         [
+            *_build_sorting_questions(choices, row_faults),
             *_build_kind_questions(table, choices, row_faults, getattr(found, "left_out", ()), layouts),
             *_build_value_questions(table, choices, [*constants, *row_faults]),
         ],
@@ -172,6 +181,20 @@ def _qualify_labels(layouts: Sequence[Layout]) -> list[Layout]:
         )
         for sheet_layout in layouts
     ]
+
+
+def _build_sorting_questions(choices: Choices, faults: Sequence[Fault]) -> Iterator[ValueQuestion]:
+    """Ask whether each column that may hold kinds does; the answered ones can be changed."""
+    answers = choices.meanings.get(SORTING, {})
+    unsure = {fault.value: fault.facts["typed"] for fault in faults if fault.key == SORTING}
+    for heading in dict.fromkeys((*unsure, *answers)):
+        prompt = _("是否要根据“%(column)s”列决定哪些行计入？", column=heading)
+        if heading in unsure:
+            prompt = _("%(question)s该列的内容有：%(typed)s", question=prompt, typed=unsure[heading])
+        answer = answers.get(heading, "")
+        yield ValueQuestion(
+            SORTING, SORTING_HEADING, heading, (SORTS, SORTS_NOTHING), answer, prompt, fixed=True
+        )
 
 
 def _build_kind_questions(

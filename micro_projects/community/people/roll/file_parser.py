@@ -22,6 +22,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.tables.cell_types import compact
 from micro_projects.tables.delimited import MARKS
 from micro_projects.tables.reading import REPLACED
+from micro_projects.tables.row_kinds import SORTING
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
@@ -51,9 +52,13 @@ class ParsedRoll:
     """The rows that have a fault or an open question."""
 
     def list_open_kinds(self) -> list[ValueQuestion]:
-        """Return the kinds of people of whom staff have not said whether they are residents."""
+        """Return the open questions whether a column sorts people, and whether a kind of people are residents."""
         values = self.shown.asked.values if self.shown and self.shown.asked else ()
-        return [question for question in values if question.key in KIND_COLUMNS and not question.answer]
+        return [
+            question
+            for question in values
+            if question.key in (SORTING, *KIND_COLUMNS) and not question.answer
+        ]
 
     def summary(self) -> dict[str, int]:
         households = len({line.household for line in self.lines})

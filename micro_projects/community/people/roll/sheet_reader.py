@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from itertools import cycle
 
 from micro_projects.community.people.roll import name_rules
 from micro_projects.community.people.roll.address_rules import (
@@ -40,7 +41,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Kind, Layout, Note, ParsedTable, Table, cell_types, headings, reading
 from micro_projects.tables.columns import CellError, ColumnFormat, normalize_heading
 from micro_projects.tables.headings import Headings
-from micro_projects.tables.row_kinds import COUNT
+from micro_projects.tables.row_kinds import COUNT, SORTING
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.spreadsheet import NO_RESULT
 from micro_projects.tables.workbook import FORMULA_ERRORS, Value
@@ -51,6 +52,7 @@ BESIDE = N_(
 _FILLED_DOWN = N_("“%(column)s”为空的行，已按上一行读取。")
 _ARE_RESIDENTS = N_("“%(heading)s”列中的人是否列入名册？")
 _TELLS_APART = N_("房号相同的行，“%(heading)s”列却不同（如%(flat)s：%(typed)s）。它们是同一户吗？")
+_MAY_SORT = N_("“%(column)s”列（%(typed)s）可能区分居民和其他人员，请确认。")
 _NOT_IMPORTED = N_("以下各列不导入：%(heading)s。")
 _APART_ANSWERS = {NO: Note(N_("不是，该列是地址的一部分")), YES: Note(N_("是同一户，不读取该列"))}
 _DOOR_HEADING = re.compile("^@|门牌|房间|室|(?<!楼栋)房号")  # zh only
@@ -121,6 +123,7 @@ class SheetReader:
         )
         headings.require_no_doubts(found, WITH_HOME)
         self._scan_rows(address, staircase)
+        self._hold_unsorted_rows()
         needed = [found.places.get(key) for key in table.by_key]
         twice = tuple(
             (first, second)
@@ -201,6 +204,16 @@ class SheetReader:
                 self._fill_row(index, door, name)
         if not self._needs_id_number:
             self._require_buildings()
+
+    def _hold_unsorted_rows(self) -> None:
+        """Set the rows aside until staff say whether a column sorts people. Several columns share out the rows."""
+        faults = []
+        for position, words in self._columns.unsure.items():
+            heading = self._columns.headings[position]
+            facts = {"column": heading, "typed": "、".join(words)[:60]}  # zh only
+            faults.append(Fault(0, _MAY_SORT, facts, SORTING, heading))
+        for index, fault in zip(self._homes, cycle(faults), strict=False):
+            self._spoilt.setdefault(index + 1, replace(fault, line=index + 1))
 
     def _require_buildings(self) -> None:
         """Fill in no building if the first row has none: it may then be written beside the middle of its flats."""

@@ -18,6 +18,7 @@ from micro_projects.community.people.roll.name_rules import read_names
 from micro_projects.tables import Table, cell_types, guessing
 from micro_projects.tables.columns import fold_heading, normalize_heading
 from micro_projects.tables.headings import NUMBERED, Headings, read_groups
+from micro_projects.tables.row_kinds import SORTING
 from micro_projects.tables.workbook import Value
 
 ADDRESS_KEYS = ("estate", "zone", "address", "building", "staircase", "floor")
@@ -36,6 +37,8 @@ _SERIAL = re.compile("户号|编[号码]")  # zh only
 _MAIL = re.compile("通[讯信]|户[籍口]|联系|邮寄|身份证|工作|单位")  # zh only
 _FAMILY = re.compile("共有|共同|配偶|成员|同住|家属|家人|子女|其他|^姓名.")  # zh only
 _OWNER = re.compile("业主|产权|权利|户主|房主|购房|所有")  # zh only
+_OWNER_NAME = re.compile("(?:业主|产权人|权利人|房主)(?:姓名|名称)?")  # zh only
+"""Not a head of household, whose name stands beside each member's ID number."""
 _OUTSIDER = re.compile(
     "紧急|网格|管家|[楼栋组元]长|经办|负责|责任|登记|录入|填表|[原前]业主|曾用|民警|顾问|销售|"  # zh only
     "代理|提交|填写人|创建|操作|昵称"  # zh only
@@ -86,6 +89,8 @@ class ListColumns:
     unknown: list[int] = field(default_factory=list)
     """The columns that are read at most as remarks or kinds, and that staff did not choose to ignore."""
     sorters: dict[int, Sorter] = field(default_factory=dict)
+    unsure: dict[int, list[str]] = field(default_factory=dict)
+    """The words of each column that may sort people, until staff say whether it does."""
     relation: int | None = None
     numbering: int | None = None
 
@@ -160,6 +165,21 @@ def adopt_columns(found: Headings) -> Headings:
     if is_serial and homes and places["household"] not in found.chosen:
         places["household"] = homes[0]
     return replace(found, places=places, guessed=tuple(guessed))
+
+
+def adopt_owner(found: Headings) -> Headings:
+    """In a roll with ID numbers, take the owner for the name if no other column names anybody."""
+    named = [
+        at for at, heading in found.written.items() if _NAMED.search(heading) and not PERSONAL.search(heading)
+    ]
+    if "name" in found.places or len(named) != 1 or named[0] in {*found.chosen, *found.places.values()}:
+        return found
+    if not _OWNER_NAME.fullmatch(normalize_heading(found.written[named[0]])):
+        return found
+    doubts = {at: key for at, key in found.doubts.items() if key != "name"}
+    return replace(
+        found, places={**found.places, "name": named[0]}, guessed=(*found.guessed, "name"), doubts=doubts
+    )
 
 
 def adopt_address(found: Headings) -> Headings:
@@ -237,7 +257,11 @@ def _add_sorters(columns: ListColumns, found: Headings, needs_id_number: bool) -
         if at not in found.chosen and find_person(at) in names
     }
     rows = found.sheet.rows[found.below :]
-    for at, sorter in find_sorters(unread, found.chosen, rows, needs_id_number=needs_id_number).items():
+    answers = found.choices.meanings.get(SORTING, {})
+    sorters, columns.unsure = find_sorters(
+        unread, found.chosen, answers, rows, needs_id_number=needs_id_number
+    )
+    for at, sorter in sorters.items():
         person = find_person(at)
         columns.sorters[at] = replace(sorter, person=person) if person in names[1:] else sorter
 

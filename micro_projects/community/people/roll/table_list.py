@@ -13,7 +13,12 @@ from micro_projects.community.people.roll.file_columns import WITH_HOME, WITHOUT
 from micro_projects.community.people.roll.list_reader import NO, YES, ListReader, ParsedList, Source
 from micro_projects.community.people.roll.sheet_reader import SheetReader
 from micro_projects.community.people.roll.sheet_shapes import list_comments, list_filled_cells, locate_row
-from micro_projects.community.people.roll.table_columns import adopt_address, adopt_columns, revise_guesses
+from micro_projects.community.people.roll.table_columns import (
+    adopt_address,
+    adopt_columns,
+    adopt_owner,
+    revise_guesses,
+)
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.tables import Choices, Layout, Note, Sheet, Table, Workbook, cell_types, headings, reading
 from micro_projects.tables.choices import READ
@@ -143,7 +148,7 @@ def _split_sheet(sheet: Sheet, name: str, table: Table, choices: Choices) -> lis
 
 def _locate(sheet: Sheet, table: Table, choices: Choices) -> Headings:
     found = revise_guesses(headings.locate(sheet, table, choices), table)
-    return adopt_address(found) if table is WITH_HOME else adopt_columns(found)
+    return adopt_address(adopt_owner(found)) if table is WITH_HOME else adopt_columns(found)
 
 
 def _list_titles(found: Headings) -> list[str]:

@@ -2,9 +2,14 @@
 
 import pytest
 
+from micro_projects.community.people.roll.file_columns import WITH_HOME
 from micro_projects.community.people.roll.file_parser import read_list, read_table
+from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Choices, Sheet, Workbook
-from micro_projects.tables.row_kinds import COUNT, LEAVE_OUT
+from micro_projects.tables.row_kinds import COUNT, LEAVE_OUT, SORTING, SORTS, SORTS_NOTHING
+from micro_projects.web.import_commands import suggest_flags
+from micro_projects.web.import_memory import load_choices, remember_choices
+from micro_projects.web.import_questions import build_column_questions
 
 DOOR_SYSTEM = (
     "*人员姓名,*所属组织,人员类型,卡号;骆建新,桂花苑/12栋/1单元/101,业主,0011223301;"
@@ -157,6 +162,75 @@ def test_roll_with_id_numbers_loses_its_visitors_but_not_its_lodgers():
     )
     parsed = read_table(build_book(rows), None)
     assert (list_people(parsed), parsed.faults) == ("101刘芳 101赵强", [])
+
+
+def build_roll(heading, cells, name="姓名"):
+    rows = (f"刘芳,{make_id(number)},{101 + number},{cell}" for number, cell in enumerate(cells.split(",")))
+    return build_book(";".join((f"{name},证件号码,户号,{heading}", *rows)))
+
+
+def make_id(number):
+    body = f"11010119800101{number:03}"
+    return body + "10X98765432"[sum(int(digit) * 2 ** (17 - at) for at, digit in enumerate(body)) % 11]
+
+
+@pytest.mark.parametrize("heading", ["卡别", "备注", "与房屋关系", "标记"])
+@pytest.mark.parametrize("resident", ["自住", "业主"])
+def test_roll_with_id_numbers_asks_about_each_kind_under_any_heading(heading, resident):
+    others = "租客,临时来访,装修队,保安,保洁,外卖"
+    parsed = read_table(build_roll(heading, f"{resident},{resident},{others}", "业主姓名"), None)
+    assert (len(parsed.rows), [fault.value for fault in parsed.faults]) == (2, others.split(","))
+
+
+def test_a_tenant_with_a_card_is_asked_about():
+    parsed = read_table(build_roll("门禁", "业主卡,业主卡,租户卡,访客卡,装修卡,员工卡"), None)
+    assert [fault.value for fault in parsed.faults] == ["租户卡", "装修卡", "员工卡"]
+
+
+def test_head_of_household_is_not_taken_for_the_holder_of_the_id_number():
+    with pytest.raises(Refused):
+        read_table(build_roll("性别", "男,女", "户主姓名"), None)
+
+
+@pytest.mark.parametrize("needs_id_number", [True, False])
+def test_few_recurring_words_are_a_question_about_the_column_and_then_each_word(needs_id_number):
+    def read_roll(**meanings):
+        book = build_roll("标记", "蓝,蓝,蓝,黄,黄")
+        parsed = read_table(book, Choices(meanings=meanings), needs_id_number=needs_id_number)
+        return len(parsed.rows), {(fault.key, fault.value) for fault in parsed.faults}
+
+    assert read_roll() == (0, {(SORTING, "标记")})
+    assert read_roll(sorting={"标记": SORTS_NOTHING}) == (5, set())
+    assert read_roll(sorting={"标记": SORTS}) == (0, {("person_kind", "蓝"), ("person_kind", "黄")})
+    assert read_roll(sorting={"标记": SORTS}, person_kind={"蓝": COUNT, "黄": LEAVE_OUT}) == (3, set())
+
+
+@pytest.mark.parametrize(
+    ("heading", "cells"),
+    [
+        ("性别", "男,女"),
+        ("民族", "汉,回"),
+        ("楼栋", "东楼,西楼"),
+        ("政治面貌", "党员,群众"),
+        ("职业", "保安,教师"),
+        ("与户主关系", "户主,非亲属"),
+        ("来源", "普查,普查"),
+    ],
+)
+def test_ordinary_column_raises_no_question(heading, cells):
+    parsed = read_table(build_roll(heading, ",".join([cells] * 3)), None)
+    assert (len(parsed.rows), parsed.faults) == (6, [])
+
+
+@pytest.mark.founded
+def test_answer_about_a_column_is_offered_as_a_flag_and_remembered(app):
+    book = build_roll("标记", "蓝,蓝,黄,黄")
+    with app.test_request_context():
+        parsed = read_table(book, None)
+        assert "--value '分类列:标记=NEW'" in suggest_flags(build_column_questions(WITH_HOME, parsed, {}))[0]
+        answered = read_table(book, Choices(meanings={SORTING: {"标记": SORTS_NOTHING}}))
+        remember_choices(WITH_HOME, Choices(), answered.layouts)
+        assert len(read_table(book, Choices(remembered=load_choices(WITH_HOME))).rows) == 4
 
 
 def test_type_of_document_is_not_taken_for_its_number(read):
