@@ -245,6 +245,14 @@ class YearSections:
                     listed_sum=_format_yuan(Money(facts["only_list_fen"])),
                 )
             )
+            if facts.get("left_out_count"):  # earlier entries lack it
+                draft.add_text(
+                    _(
+                        "清单中另有%(n)d笔、%(amount)s，审计员选择不计入。",
+                        n=facts["left_out_count"],
+                        amount=_format_yuan(Money(facts["left_out_fen"])),
+                    )
+                )
 
     def _add_progress(self, draft: Draft) -> None:
         draft.add_heading(_("项目实施情况"), 2)

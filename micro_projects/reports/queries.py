@@ -13,7 +13,9 @@ from sqlalchemy.orm import aliased, undefer
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.notices.page_queries import facts_of
 from micro_projects.execution.facts import rules as fact_rules
 from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.fact import ProjectFact
@@ -255,8 +257,11 @@ def load_comparisons(scope: Scope) -> dict[int, dict[str, Any]]:
         .where(LogEntry.kind == COMPARED)
         .order_by(LogEntry.issued_at)
     )
+    latest = {row.place_id: row.LogEntry for row in db.session.execute(query)}
     return {
-        key: json.loads(entry.shown_facts) for key, entry in db.session.execute(query) if entry.shown_facts
+        place_id: facts
+        for place_id, entry in latest.items()
+        if (facts := facts_of({part.name: part for part in log_queries.parts(entry)}))
     }
 
 

@@ -133,7 +133,7 @@ ACTS: dict[str, tuple[Attempt, ...]] = {
     "bank.confirm_receipt": (
         lambda w, by, now, n: receipt_actions.confirm_receipt(by, w.project, payment(w, n), now),
     ),
-    "bank.compare": (lambda w, by, now, n: record_comparison(by, w.cycle, [], "0" * 64, now),),
+    "bank.compare": (lambda w, by, now, n: record_comparison(by, w.cycle, [], [], "0" * 64, now),),
     "bank.not_paid": (not_paid,),
     "bank.undo_match": (on_line(match_actions.undo_match, WHY, whose=False),),
     "bank.call_off_order": (on_order(order_actions.call_off, WHY),),

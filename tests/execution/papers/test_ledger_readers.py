@@ -8,6 +8,7 @@ from datetime import timedelta
 
 import pytest
 from disclosure.open_data.test_files import FORMS
+from docx import Document
 from sqlalchemy.orm.attributes import set_committed_value
 
 from builders import papers
@@ -17,6 +18,8 @@ from builders.papers import FIRM, paper, record, withdraw
 from builders.visitors import Visits
 from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
+from micro_projects.execution.money.bank.comparison.line_rules import PAYMENT
+from micro_projects.execution.money.bank.comparison.list_questions import MOST_SINGLY
 from micro_projects.execution.money.bank.statements import ledger_queries
 from micro_projects.execution.money.bank.vouchers import queries as voucher_queries
 from micro_projects.execution.money.funds.statement.closing_queries import closings
@@ -129,6 +132,42 @@ def test_a_paper_matches_a_bank_line_until_it_is_withdrawn(inside, clock, founde
     assert findings() == []
 
 
+def answer_lines(page, *answers):
+    labels = re.findall('name="value_from" value="(.*?)"', page)
+    return {"value_column": ["lines"] * len(labels), "value_from": labels, "value_to": list(answers)}
+
+
+def test_what_the_auditor_leaves_out_is_published_and_reported(approved, client):
+    day = approved.today() - timedelta(days=20)
+    record(approved, paper(approved, "payment", day, 26_400))
+    page = "/c/FT-LH/2026/batches/compare"
+    listed = f"日期,收款单位,金额\n{day},{FIRM},26400\n{day},张三,30000\n{day},莲花社区居委会,450000\n"
+    visits = Visits(approved.app, approved.clock)
+    asked = visits.presses("auditor", page, page, 422, pasted=listed)
+    token = asked.form(page, frozenset({"token"})).values["token"]
+    answers = answer_lines(visits.sends("auditor", page, 422, token=token), "", "不计入", "")
+    visits.sends("auditor", page, 422, token=token, **answers)
+    visits.sends("auditor", page, token=token, sheet="", skip_rows="3", **answers)
+    published = client.get("/c/FT-LH/2026/money/statement").text
+    assert re.search("仅清单有0笔。清单中另有2笔、.?480,000.*审计员选择不计入", published)
+    report = Document(io.BytesIO(visits.browser("auditor").get("/reports/QH/2026/annual.docx").data))
+    assert re.search("清单中另有2笔、480,?000", report.element.xml)
+    assert findings() == []
+
+
+def test_a_long_list_shows_every_line_and_takes_one_answer(approved):
+    day = approved.today() - timedelta(days=20)
+    page = "/c/FT-LH/2026/batches/compare"
+    listed = "日期,收款单位,摘要,金额\n" + "".join(f"{day},张三,劳务,{1000 + n}\n" for n in range(120))
+    visits = Visits(approved.app, approved.clock)
+    asked = visits.presses("auditor", page, page, 422, pasted=listed)
+    assert all(f"张三 劳务 {1000 + n}" in asked.text for n in range(120))
+    token = asked.form(page, frozenset({"token"})).values["token"]
+    answers = answer_lines(visits.sends("auditor", page, 422, token=token), *[""] * MOST_SINGLY, PAYMENT)
+    visits.sends("auditor", page, token=token, **answers)
+    assert "仅清单有120笔" in visits.sees("", "/c/FT-LH/2026/money/statement")
+
+
 def test_the_auditor_sees_what_only_one_side_has_and_the_statement_says_so(approved, client):
     day = approved.today() - timedelta(days=20)
     record(approved, *(paper(approved, "payment", day, yuan) for yuan in (26_400, 5_000, 700)))
@@ -138,10 +177,14 @@ def test_the_auditor_sees_what_only_one_side_has_and_the_statement_says_so(appro
     visits = Visits(approved.app, approved.clock)
     visits.sees("finance", page, 403)
     assert "未找到" in visits.presses("auditor", page, page, 422, pasted="姓名\n张三").text
-    shown = visits.presses("auditor", page, page, pasted=listed)
-    assert all(words in shown.text for words in ("北岭市政", "888", "5,000", "南山建设"))
-    assert "26,400" not in shown.text
-    visits.sends("auditor", page, **shown.form(page, frozenset({"token"})).values)
+    asked = visits.presses("auditor", page, page, 422, pasted=listed)
+    assert all(words in asked.text for words in ("账簿中没有", "北岭市政 888", "南山建设 700"))
+    token = asked.form(page, frozenset({"token"})).values["token"]
+    answers = answer_lines(visits.sends("auditor", page, 422, token=token), PAYMENT, PAYMENT)
+    shown = visits.sends("auditor", page, 200, token=token, look="1", **answers)
+    assert all(words in shown for words in ("北岭市政", "888", "5,000", "南山建设"))
+    assert "26,400" not in shown
+    visits.sends("auditor", page, token=token, **answers)
     assert "一致1笔，收款人不同1笔，仅账簿有1笔，仅清单有1笔" in client.get(statement).text
     approved.pass_days(1)
     record(approved, paper(approved, "payment", day, 888))

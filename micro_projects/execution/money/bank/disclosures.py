@@ -27,6 +27,8 @@ KINDS = (
         facts={
             "agreed_count": Fact(N_("两边一致的笔数"), "count"),
             "compared_by": Fact(N_("核对人")),
+            "left_out_count": Fact(N_("审计员选择不计入的笔数"), "count"),
+            "left_out_fen": Fact(N_("审计员选择不计入的金额（收付都计）"), "money"),
             "only_ledger_count": Fact(N_("仅账簿有的笔数"), "count"),
             "only_ledger_fen": Fact(N_("仅账簿有的金额（收付都计）"), "money"),
             "only_list_count": Fact(N_("仅清单有的笔数"), "count"),

@@ -8,9 +8,10 @@ from openpyxl import Workbook
 from openpyxl.comments import Comment
 from openpyxl.styles import Font
 
+from micro_projects.execution.money.bank.comparison import line_checks, list_reading, list_rows
 from micro_projects.execution.money.bank.comparison import line_rules as rules
-from micro_projects.execution.money.bank.comparison import list_reading, list_rows
 from micro_projects.execution.money.bank.comparison.list_reading import LINES
+from micro_projects.execution.money.bank.comparison.rules import Comparison
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Choices
@@ -137,7 +138,6 @@ def test_paying_side_is_asked_unless_the_balance_proves_it(text, side):
             "日期,金额,状态,是否作废\n2028-05-10,9100,正常,否\n2028-05-22,18600,正常,\n2028-06-06,5,正常,是",
             rules.MARKED,
         ),
-        (PLAIN + "2028-06-06,示例街道办事处,80000,收到上级拨款", rules.LIKE_INCOME),
         (
             "日期,金额,余额\n2028-05-10,9100,70900\n2028-05-22,18600,52300\n2028-06-06,5,52305",
             rules.LIKE_INCOME,
@@ -145,7 +145,6 @@ def test_paying_side_is_asked_unless_the_balance_proves_it(text, side):
         (PLAIN + "2028-05-31,,27700,本月发生", rules.LIKE_TOTAL),
         (PLAIN + "2028-05-31,青松市政小计,9100,", rules.LIKE_TOTAL),
         (PLAIN + "2028-05-31,全部单位,27700,支出合计数", rules.LIKE_TOTAL),
-        (PLAIN + "2028-06-06,示例街道办事处,80000,项目经费", rules.LIKE_INCOME),
         (PLAIN + "2028-06-06,北辰家电,760,冲记-4号凭证", rules.MARKED),
         (PLAIN + "2028-06-06,北辰家电,760,审批中", rules.MARKED),
         (PLAIN + ",远帆广告,450,横幅", rules.UNDATED),
@@ -257,3 +256,80 @@ def test_second_table_with_other_columns_is_a_fault():
 def test_amounts_written_digit_by_digit_are_refused():
     text = "日期,摘要,支出,,,,,\n,,千,百,十,元,角,分\n2028-05-10,坡道,9,1,0,0,0,0"
     assert refuse(text).refusal is list_reading.DIGIT_COLUMNS
+
+
+def check(text, agreed=(2, 3), answers=None):
+    """Read a list whose rows `agreed` are in the ledger."""
+    listed = read(text, meanings={LINES: answers or {}})
+    lines = listed.sorting.lines
+    pairs = [(None, line) for line in lines if line.line in agreed]
+    return list_reading.check_lines(
+        listed, Comparison(pairs, [], [], [line for line in lines if line.line not in agreed])
+    )
+
+
+def sum_dropped(listed):
+    return len(listed.dropped), sum(abs(amount.fen) for amount in listed.dropped) / 100
+
+
+REMARKED = PLAIN.replace("用途", "用途,经办人意见")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "莲花社区居委会,450000,区财政下达民生微实事经费",
+        "莲花社区居委会,450000,指标下达",
+        "示例街道办事处,450000,收到上级拨款",
+        "青松市政,450000,雨棚,此笔不付",
+        "青松市政,450000,扶手,账号有误，钱没打出去，9日重付",
+        "青松市政,450000,扶手,重复录入",
+    ],
+)
+def test_line_that_only_the_list_has_is_asked_about_with_all_its_words(line):
+    text = f"{REMARKED}2028-06-06,{line}"
+    listed = check(text)
+    (asked,) = listed.unchecked
+    assert not listed.is_settled
+    assert asked.written == f"2028-06-06 {line.replace(',', ' ')}"
+    label = line_checks.label_line(asked)
+    left_out = check(text, answers={label: LEAVE_OUT})
+    assert (list_lines(left_out), sum_dropped(left_out)) == (BOTH, (1, 450_000))
+    assert list_lines(check(text, answers={label: rules.PAYMENT})) == [*BOTH, ("06-06", -450_000)]
+    assert list_lines(check(text, answers={label: rules.REFUND})) == [*BOTH, ("06-06", 450_000)]
+
+
+def test_one_answer_settles_the_lines_that_were_shown_and_have_none_of_their_own():
+    (both,) = check(PLAIN, ()).checks
+    answers = {both.label: rules.PAYMENT, line_checks.label_line(both.lines[1]): LEAVE_OUT}
+    assert list_lines(check(PLAIN, (), answers)) == [RAMP]
+    assert not check(PLAIN + "2028-06-06,北辰家电,760,安装", (), answers).is_settled
+
+
+@pytest.mark.parametrize("heading", ["经办人意见", "备注"])
+def test_agreed_line_is_asked_about_if_it_has_a_rare_remark(heading):
+    text = PLAIN.replace("用途", f"用途,{heading}").replace("空调", "空调,钱没打出去")
+    assert [line.line for line in check(text).unchecked] == [3]
+
+
+def test_agreed_line_is_asked_about_beside_its_double():
+    assert {line.line for line in check(PLAIN + "2028-05-12,青松市政,9100,坡道").unchecked} == {2, 4}
+
+
+@pytest.mark.parametrize(
+    ("data", "choices", "expected"),
+    [
+        (PLAIN, {"skipped": {"": "3"}}, (1, 18600)),
+        (PLAIN + "合计,,27700,", {"skipped": {"": "4"}}, (0, 0)),
+        (PLAIN + "2028-06-06,张三,三万多,", {"skipped": {"": "4"}}, (1, 0)),
+        (PLAIN + "2028-06-06,张三,三万多,", {"meanings": {"out": {"三万多": ""}}}, (1, 0)),
+        (PLAIN + JUNE, {"heading_rows": {"": "4"}}, (2, 27700)),
+        (LAYOUTS["voided"], {"meanings": {"status": {"已作废": LEAVE_OUT}}}, (0, 0)),
+        (LAYOUTS["voided"], {"meanings": {"status": {"已支付": LEAVE_OUT}}}, (2, 27700)),
+        (save(_5月=PLAIN, _6月=JUNE), {"sheets": {"6月": ""}}, (1, 760)),
+        (save(汇总=PLAIN, _5月=PLAIN), {"sheets": {"汇总": ""}}, (0, 0)),
+    ],
+    ids=range(9),
+)
+def test_lines_that_the_auditor_leaves_out_are_added_up(data, choices, expected):
+    assert sum_dropped(read(data, **choices)) == expected

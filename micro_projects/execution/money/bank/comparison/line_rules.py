@@ -59,7 +59,6 @@ _UNPAID = re.compile(
 _INCOME = re.compile(
     "收入|收到|^收|到账|拨[入来]|下拨|[利结付]息|捐[赠款]|退[款还]|(?:上级|街道|财政|[镇区]).{0,4}(?:拨款|补助)"
 )  # zh only
-_FUNDER = re.compile("办事处$|财政[所局]$|人民政府$")  # zh only
 _BACK = re.compile("[退冲]|返还|[追收缴]回|return|refund|revers", re.I)  # zh only
 _ACCOUNTING_PAIRS = ((DEBIT, CREDIT), (MINUS, PLUS))
 """The side on which a bank pays comes first."""
@@ -82,6 +81,8 @@ class Entry:
     """Its unread cells and comments, and the heading of its section."""
     formatting: str = ""
     """`HIDDEN`, `FILTERED` or `STRUCK`."""
+    written: str = ""
+    is_remarked: bool = False
 
     @property
     def words(self) -> str:
@@ -135,7 +136,6 @@ class _Sorter:
             return self.sorting
         paid = [entry for entry in self.entries if entry.side in paying and entry.amount > ZERO]
         days = self._fill_days()
-        shows_income = any(entry.side not in paying for entry in self.entries)
         sums = _find_sums(paid)
         copies = _find_copies(paid)
         falls = 2 * sum(self.lowers.get(entry, False) for entry in paid) >= len(self.lowers)
@@ -144,7 +144,7 @@ class _Sorter:
                 self.sorting.left_out.append((entry, TOTAL))
                 continue
             rises = falls and self.lowers.get(entry) is False
-            doubts = _doubt_payment(entry, entry in sums, copies.get(entry), rises, shows_income)
+            doubts = _doubt_payment(entry, entry in sums, copies.get(entry), rises)
             self._settle(entry, days[entry], doubts)
         self._sort_receipts(paying, paid, days)
         self.sorting.lines += [_build_line(entry, on, PAYMENT) for entry, on in self.payments.items()]
@@ -241,15 +241,13 @@ class _Sorter:
 
 def _build_line(entry: Entry, on: date, meaning: str) -> ListLine:
     fen = abs(entry.amount.fen)
+    amount = Money(-fen if meaning == PAYMENT else fen)
     return ListLine(
-        entry.sheet, entry.line, on, Money(-fen if meaning == PAYMENT else fen), entry.name, entry.text
+        entry.sheet, entry.line, on, amount, entry.name, entry.text, entry.written, entry.is_remarked
     )
 
 
-def _doubt_payment(
-    entry: Entry, is_sum: bool, copied_sheet: str | None, raises_balance: bool, shows_income: bool
-) -> list[Doubt]:
-    """`shows_income` says that the list keeps its income apart from its payments."""
+def _doubt_payment(entry: Entry, is_sum: bool, copied_sheet: str | None, raises_balance: bool) -> list[Doubt]:
     either = (COUNT, LEAVE_OUT)
     doubts = [Doubt(_FORMATTED[entry.formatting], "", either)] if entry.formatting else []
     if mark := _UNPAID.search(f"{entry.name} {entry.text} {entry.remarks} {entry.sheet}"):
@@ -258,10 +256,7 @@ def _doubt_payment(
     signs = (is_sum, bool(TOTAL_WORDS.search(entry.text)), not (entry.name and entry.text))
     if sum(signs) > 1 or TOTAL_WORDS.search(entry.name):
         doubts.append(Doubt(LIKE_TOTAL, entry.words, either))
-    is_like_income = _INCOME.search(f"{entry.text} {entry.remarks} {entry.sheet}") or _FUNDER.search(
-        entry.name
-    )
-    if (is_like_income and not shows_income) or raises_balance:
+    if raises_balance:
         doubts.append(Doubt(LIKE_INCOME, entry.words, (PAYMENT, REFUND, LEAVE_OUT)))
     if copied_sheet is not None:
         doubts.append(Doubt(REPEATS, copied_sheet, either))

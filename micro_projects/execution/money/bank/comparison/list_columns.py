@@ -76,8 +76,8 @@ def _read_amount(value: Value, column_format: ColumnFormat) -> Money | None:
     return cell_types.money(cell, column_format.heading) if cell != "" else None
 
 
-def _read_balance(value: Value, column_format: ColumnFormat) -> Money | None:
-    """A balance is only evidence, so a cell such as 平 is no fault."""
+def read_any_amount(value: Value, column_format: ColumnFormat) -> Money | None:
+    """Return None for a cell that is no amount, such as 平 among balances, which are only evidence."""
     try:
         return _read_amount(value, column_format)
     except CellError:
@@ -115,7 +115,7 @@ PAYMENT_LIST = Table(
         Column("credit", "贷方金额", _AMOUNT, "贷方 贷方发生额 贷"),
         Column("amount", "金额（收入和支出在一列）", _AMOUNT, tuple(COLUMNS["amount"])),
         Column("way", "收支方向", replace(_WAY, read=_read_way), (*COLUMNS["way"], "收支类型", "收支类别")),
-        Column("balance", "余额", Kind(_read_balance, None, merges=False), tuple(COLUMNS["balance"])),
+        Column("balance", "余额", Kind(read_any_amount, None, merges=False), tuple(COLUMNS["balance"])),
         Column(
             "name",
             "收款方",
@@ -255,7 +255,7 @@ def _is_like_sum(found: Headings, at: int) -> bool:
     if not _LIKE_SUM.search(heading) or _OTHER_SUM.search(heading):
         return False
     rows = found.sheet.rows[found.below : found.below + SAMPLE_ROWS]
-    return any(_read_balance(row[at], ColumnFormat("")) for row in rows if at < len(row))
+    return any(read_any_amount(row[at], ColumnFormat("")) for row in rows if at < len(row))
 
 
 def _list_distinct(found: Headings, group: Sequence[int]) -> list[int]:

@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.execution.money.bank.comparison import line_rules, list_columns, list_rows
+from micro_projects.execution.money.bank.comparison import line_checks, line_rules, list_columns, list_rows
 from micro_projects.execution.money.bank.comparison.line_rules import Entry, Sorting
+from micro_projects.execution.money.bank.comparison.rules import Comparison, ListLine
 from micro_projects.execution.money.bank.statements import xml
-from micro_projects.execution.money.bank.statements.columns import as_text
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Choices, Layout, Note, Sheet, Workbook, headings, read_workbook
 from micro_projects.tables.choices import READ
 from micro_projects.tables.headings import Headings
 from micro_projects.tables.reading import RECALLED, TOO_MANY_ROWS, TWICE
-from micro_projects.tables.row_kinds import LeftOut
+from micro_projects.tables.row_kinds import LEAVE_OUT, LeftOut
 from micro_projects.tables.rows import Fault
 
 LINES = "lines"
@@ -65,11 +65,18 @@ class PaymentList:
     layouts: Sequence[Layout] = ()
     left_out: Sequence[LeftOut] = ()
     unread: Sequence[str] = ()
+    dropped: Sequence[Money] = ()
+    """The amounts of the lines that the auditor chose to leave out."""
+    checks: Sequence[line_checks.Check] = ()
+    unchecked: Collection[ListLine] = ()
+    """The lines of `checks` that have no answer yet."""
 
     @property
     def is_settled(self) -> bool:
         """Whether nothing is faulty or unsure, so that the counts may be shown."""
-        return not self.faults and self.sorting.asked.keys() == self.sorting.answers.keys()
+        return (
+            not (self.faults or self.unchecked) and self.sorting.asked.keys() == self.sorting.answers.keys()
+        )
 
 
 def read_list(
@@ -78,7 +85,7 @@ def read_list(
     """Read a table or a camt.053 statement. Raises `Refused` if its sheets or columns are unsure."""
     if xml.is_xml(data):
         return _read_statement(data, choices, refunds)
-    selected, layouts = _locate_sheets(read_workbook(data), choices)
+    selected, ignored, layouts = _locate_sheets(read_workbook(data), choices)
     choices = layouts[0].choices
     with headings.offer_layouts(layouts):
         count = sum(1 for found in selected for row in found.sheet.rows[found.below :] if any(row))
@@ -97,13 +104,52 @@ def read_list(
     for entry, why in sorting.left_out:
         sheets[entry.sheet].passed[entry.line] = Note(why)
     omitted = [
-        Omitted(sheet.name, line, why, " ".join(filter(None, map(as_text, sheet.rows[line - 1]))))
-        for sheet in (found.sheet for found in selected)
-        for line, why in sorted(sheets[sheet.name].passed.items())
+        Omitted(found.sheet.name, line, why, list_rows.spell_row(found, line - 1))
+        for found in selected
+        for line, why in sorted(sheets[found.sheet.name].passed.items())
     ]
     notes = [Note(RECALLED)] if choices.recalled else []
     notes += [note for rows in sheets.values() for note in rows.notes]
-    return PaymentList(sorting, omitted, faults, notes, layouts, voided)
+    dropped = [
+        *_list_chosen(sorting),
+        *(amount for rows in sheets.values() for amount in rows.dropped),
+        *_measure_ignored(ignored, selected),
+    ]
+    return PaymentList(sorting, omitted, faults, notes, layouts, voided, dropped=dropped)
+
+
+def check_lines(listed: PaymentList, found: Comparison) -> PaymentList:
+    """Ask about the lines that pairing with the ledger makes doubtful, and apply the answers so far."""
+    checks = line_checks.list_checks(found)
+    answers = line_checks.find_answers(checks, listed.layouts[0].choices.meanings.get(LINES, {}))
+    chosen = [line for line, answer in answers.items() if answer == LEAVE_OUT]
+    lines = [
+        line._replace(amount=-line.amount) if answers.get(line) == line_rules.REFUND else line
+        for line in listed.sorting.lines
+        if answers.get(line) != LEAVE_OUT
+    ]
+    omitted = (Omitted(line.sheet, line.line, Note(line_rules.CHOSEN), line.written) for line in chosen)
+    return replace(
+        listed,
+        sorting=replace(listed.sorting, lines=lines),
+        omitted=[*listed.omitted, *omitted],
+        dropped=[*listed.dropped, *(line.amount for line in chosen)],
+        checks=checks,
+        unchecked={line for line, answer in answers.items() if not answer},
+    )
+
+
+def _list_chosen(sorting: Sorting) -> list[Money]:
+    return [
+        entry.amount for entry, why in sorting.left_out if why in (line_rules.CHOSEN, line_rules.CANCELLED)
+    ]
+
+
+def _measure_ignored(ignored: Sequence[Headings], selected: Sequence[Headings]) -> Iterator[Money]:
+    """Yield the amounts on ignored sheets, except those that a summary only repeats."""
+    read = {row for found in selected for row in list_rows.measure_rows(found).values()} if ignored else set()
+    for found in ignored:
+        yield from (row[1] for row in list_rows.measure_rows(found).values() if row not in read)
 
 
 def _read_statement(data: bytes, choices: Choices, refunds: Collection[Money]) -> PaymentList:
@@ -118,20 +164,19 @@ def _read_statement(data: bytes, choices: Choices, refunds: Collection[Money]) -
             name=line.name,
             text=line.text,
             remarks="退回" if line.sent_back else "",  # zh only
+            written=f"{line.on} {line.name} {line.text} {line.amount}",
         )
         for statement in parsed.statements
         for line in statement.lines
     ]
     sorting = line_rules.sort_entries(entries, choices.meanings.get(LINES, {}), refunds)
-    omitted = [
-        Omitted("", entry.line, Note(why), f"{entry.on} {entry.name} {entry.text} {entry.amount}")
-        for entry, why in sorting.left_out
-    ]
-    return PaymentList(sorting, omitted, parsed.faults, parsed.notes, [Layout("", READ, choices)])
+    omitted = [Omitted("", entry.line, Note(why), entry.written) for entry, why in sorting.left_out]
+    layouts = [Layout("", READ, choices)]
+    return PaymentList(sorting, omitted, parsed.faults, parsed.notes, layouts, dropped=_list_chosen(sorting))
 
 
-def _locate_sheets(book: Workbook, told: Choices) -> tuple[list[Headings], list[Layout]]:
-    """Return the sheets to read, and how each sheet of the file was understood."""
+def _locate_sheets(book: Workbook, told: Choices) -> tuple[list[Headings], list[Headings], list[Layout]]:
+    """Return the sheets to read, those with payments that the auditor ignores, and how each was understood."""
     located: list[Headings] = []
     for sheets in book.ways():
         candidates = _locate_columns([sheet for sheet in sheets if sheet.top_rows], told.recall(sheets))
@@ -162,7 +207,8 @@ def _locate_sheets(book: Workbook, told: Choices) -> tuple[list[Headings], list[
             headings.require_no_doubts(found, list_columns.PAYMENT_LIST)
             for _, position in found.twice:
                 raise Refused(TWICE, heading=found.written[position])
-    return selected, layouts
+    ignored = [found for found in located if found.sheet.name in possible and not kinds[found.sheet.name]]
+    return selected, ignored, layouts
 
 
 def _locate_columns(sheets: Sequence[Sheet], choices: Choices) -> list[Headings]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
@@ -10,14 +11,14 @@ from typing import Any
 
 from micro_projects.execution.money.bank.comparison import line_rules
 from micro_projects.execution.money.bank.comparison.line_rules import Entry
-from micro_projects.execution.money.bank.comparison.list_columns import MONEY, PAYMENT_LIST
+from micro_projects.execution.money.bank.comparison.list_columns import MONEY, PAYMENT_LIST, read_any_amount
 from micro_projects.execution.money.bank.statements import csv
 from micro_projects.execution.money.bank.statements.columns import as_text
-from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables import Note, reading
+from micro_projects.tables import Note, cell_types, headings, reading
 from micro_projects.tables.choices import READ
-from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.columns import CellError, ColumnFormat, normalize_heading
 from micro_projects.tables.headings import Headings
 from micro_projects.tables.row_kinds import COUNT, LeftOut
 from micro_projects.tables.rows import Fault, Row
@@ -44,6 +45,7 @@ _FLAG = re.compile("作废|冲[销正账]|红冲|撤销|退票")  # zh only
 _UNSET = frozenset({"否", "无", "0", "n", "no", "false", "-", "正常"})  # zh only
 _ACCOUNT_NUMBER = re.compile(r"^[0-9*]{8,34}[\s/|,，]*|[\s/|,，]*[0-9*]{8,34}$")
 _YEAR = re.compile(r"(20\d\d)\s*年")  # zh only
+_NUMBERING = re.compile(r"\D{0,3}[\d\W]+")
 _KEPT_NOTES = (reading.REPLACED, reading.FILLED, reading.SHARED, reading.NO_FORMATTING)
 
 
@@ -55,6 +57,8 @@ class SheetRows:
     voided: Sequence[LeftOut] = ()
     faults: list[Fault] = field(default_factory=list)
     notes: Sequence[Note] = ()
+    dropped: Sequence[Money] = ()
+    """The amounts of the rows that are no entries only because of the auditor's choices."""
 
 
 def read_sheet(found: Headings, year: int, today: date) -> SheetRows:
@@ -76,6 +80,7 @@ def read_sheet(found: Headings, year: int, today: date) -> SheetRows:
         [found.sheet.name, *(str(cell) for row in found.sheet.rows[: found.below] for cell in row)]
     )
     above: dict[str, Any] = {"year": year if set(_YEAR.findall(title)) == {str(year)} else None}
+    remarked = _find_remarked(found, [row.line - 1 for row in parsed.rows])
     for row in parsed.rows:
         # A book names the year and the month only where they change.
         above |= {key: row.cells[key] for key in ("year", "month") if row.cells.get(key)}
@@ -83,13 +88,84 @@ def read_sheet(found: Headings, year: int, today: date) -> SheetRows:
         if isinstance(read, Entry) and read.on and read.on > today:
             read = Fault(row.line, csv.LATER, {"typed": read.on.isoformat()})
         if isinstance(read, Entry):
-            result.entries.append(read)
+            result.entries.append(replace(read, is_remarked=row.line - 1 in remarked))
         elif isinstance(read, Note):
             result.passed[row.line] = read
         else:
             years = [str(year + offset) for offset in (0, -1, 1)]
             result.faults.append(replace(read, options=years) if read.why == NO_YEAR else read)
+    result.dropped = _list_dropped(found, result)
     return result
+
+
+def measure_rows(found: Headings) -> dict[int, tuple[Value, Money]]:
+    """Return the day cell and amount of each zero-based row that may be a payment, even if it is ignored.
+
+    An amount that cannot be read is zero.
+    """
+    unskipped = replace(found, choices=replace(found.choices, skipped={}))
+    records = _find_records(unskipped, SheetRows())
+    formats = {
+        at: ColumnFormat(headings.with_unit(found, at), found.sheet.typed)
+        for key, at in found.places.items()
+        if key in MONEY
+    }
+    measured = {}
+    # The heading row is a choice too, and may have payments above it.
+    for index in (*range(found.below), *records):
+        row = found.sheet.rows[index]
+        day = _get_cell(row, found.places.get("on", found.places.get("day")))
+        amounts = (read_any_amount(_get_cell(row, at), cell_format) for at, cell_format in formats.items())
+        amount = next(filter(None, amounts), ZERO)
+        if index in records or (amount and _LIKE_DAY.match(str(day))):
+            measured[index] = day, amount
+    return measured
+
+
+def _list_dropped(found: Headings, result: SheetRows) -> list[Money]:
+    """A row is dropped by its number, or by an answer about its status, community or amount."""
+    meanings = found.choices.meanings
+    chosen = {*range(found.below), *found.choices.list_skipped(found.sheet)}
+    chosen |= {row.line - 1 for row in result.voided if not _is_void(row)}
+    chosen |= {
+        line - 1
+        for line, note in result.passed.items()
+        for key in MONEY
+        if note.why == line_rules.NO_AMOUNT
+        and cell_types.as_text(_get_cell(found.sheet.rows[line - 1], found.places.get(key)))
+        in meanings.get(key, ())
+    }
+    return [amount for index, (_, amount) in measure_rows(found).items() if index in chosen]
+
+
+def _is_void(row: LeftOut) -> bool:
+    """Return whether the row's own word leaves it out. The form sends such words back as if they were answers."""
+    try:
+        return not PAYMENT_LIST.by_key[row.key].kind.read(row.value, ColumnFormat(""))
+    except CellError:
+        return False
+
+
+def _find_remarked(found: Headings, records: Sequence[int]) -> set[int]:
+    """Return the rows with a comment, or with words in a column that is often empty or mostly says something else."""
+    remarked = set(found.sheet.comments)
+    read = {at for key, at in found.places.items() if not key.startswith("text:")}
+    for at in found.written.keys() - read:
+        cells = {index: as_text(_get_cell(found.sheet.rows[index], at)).strip() for index in records}
+        counts = Counter(cells.values())
+        if 3 * counts[""] >= len(cells) or max(counts.values()) > max(2, len(cells) / 2):
+            remarked |= {
+                index
+                for index, cell in cells.items()
+                if cell and 2 * counts[cell] <= len(cells) and not _NUMBERING.fullmatch(cell)
+            }
+    return remarked
+
+
+def spell_row(found: Headings, index: int) -> str:
+    """Return all that a row says."""
+    cells = [*map(as_text, found.sheet.rows[index]), *found.sheet.comments.get(index, {}).values()]
+    return " ".join(filter(None, cells))
 
 
 def _find_records(found: Headings, result: SheetRows) -> dict[int, str]:
@@ -197,6 +273,7 @@ def _read_entry(found: Headings, row: Row, above: Mapping[str, Any], section: st
         " ".join(dict.fromkeys(filter(None, memos))),
         " ".join([*_list_remarks(found, index), section]),
         STRUCK if index in found.sheet.struck else found.sheet.hidden.get(index, ""),
+        f"{spell_row(found, index)} {section}".strip(),
     )
 
 

@@ -20,6 +20,10 @@ class ListLine(NamedTuple):
     amount: Money
     name: str
     text: str
+    written: str
+    """All its cells and comments."""
+    is_remarked: bool
+    """Whether it has a remark that most lines lack."""
 
 
 class Comparison(NamedTuple):

@@ -14,8 +14,8 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.comparison import actions, queries
 from micro_projects.execution.money.bank.comparison.list_columns import PAYMENT_LIST
-from micro_projects.execution.money.bank.comparison.list_questions import build_questions
-from micro_projects.execution.money.bank.comparison.list_reading import read_list
+from micro_projects.execution.money.bank.comparison.list_questions import MOST_SINGLY, build_questions
+from micro_projects.execution.money.bank.comparison.list_reading import check_lines, read_list
 from micro_projects.execution.money.bank.form_handling import get_permitted_place
 from micro_projects.execution.money.bank.forms import PaymentListForm
 from micro_projects.execution.money.bank.statements.views import MOST_FAULTS
@@ -51,15 +51,19 @@ def compare_payments(place: str, year: int) -> ResponseReturnValue:
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return render(token=token, column_questions=build_questions(refused, choices)), 422
-    render = partial(render, token=token, column_questions=build_questions(listed, choices))
+    if listed.is_settled:
+        listed = check_lines(listed, queries.compare_year(cycle, listed.sorting.lines))
+    render = partial(
+        render, token=token, column_questions=build_questions(listed, choices), listed=listed, word_note=note
+    )
     if not listed.is_settled:
-        return render(faults=format_faults(listed.faults)[:MOST_FAULTS]), 422
+        return render(faults=format_faults(listed.faults)[:MOST_FAULTS], most_singly=MOST_SINGLY), 422
     lines = listed.sorting.lines
     if request.form.get("look"):
         found = queries.compare_year(cycle, lines)
-        return render(found=found, listed=listed, notes=map(note, listed.notes), word_note=note)
+        return render(found=found, notes=map(note, listed.notes))
     with publish() as at:
-        actions.record_comparison(get_actor(), cycle, lines, sha256(data).hexdigest(), at)
+        actions.record_comparison(get_actor(), cycle, lines, listed.dropped, sha256(data).hexdigest(), at)
     # Next year's workbook may use the same sheet names for something else.
     remember_choices(PAYMENT_LIST, replace(choices, sheets={}))
     pending_files.drop(token)
