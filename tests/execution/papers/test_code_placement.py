@@ -103,7 +103,19 @@ def list_margins(form):
 
 
 OLD_BOX = "position:absolute;margin-left:380pt;margin-top:-50pt;width:80pt;height:30pt"
+CORNER_BOX = (
+    "position:absolute;margin-left:470pt;margin-top:14pt;width:115pt;height:55pt;"
+    "mso-position-horizontal-relative:page;mso-position-vertical-relative:page"
+)
+LONG_TITLE, NUMBER = "示例街道民生微实事项目申报审批表", paragraph("编号：{{项目编号}}")
 LAYOUTS = {
+    **{
+        f"room left of the title, {name} box on its right": (
+            {"body": title(LONG_TITLE, xml) + TABLE, "margins": NARROW},
+            [("document", "margin left", "page 4", 18)],
+        )
+        for name, xml in (("old", word.text_box(NUMBER, CORNER_BOX)), ("new", box(NUMBER, 166, 5, 40, 19)))
+    },
     "narrow margins": ({"margins": NARROW}, [("document", "margin right", "page 4", 18)]),
     "margins of 2 cm": ({"margins": (20,) * 4}, [("header", "margin right", "page 4", 15)]),
     "room at the side": ({"margins": (12, 32, 12, 32)}, [("header", "rightMargin 1", "page 4", 21)]),
@@ -159,7 +171,7 @@ def test_a_code_that_its_placeholder_may_not_show_is_printed_in_the_margin(case)
 )
 def test_a_full_page_gives_way_as_little_as_possible_and_says_so(body):
     form, fault = print_example(build(body, NARROW))
-    assert (list_codes(form), fault) == ([("header", "margin right", "page 4", 15)], "no_room")
+    assert (list_codes(form), fault) == ([("header", "margin right", "page 4", 15)], "margin_grown")
     assert round(docx.Document(BytesIO(form)).sections[0].top_margin.mm) == 19
 
 

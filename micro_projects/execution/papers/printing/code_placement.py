@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from itertools import product, takewhile
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from lxml import etree
 
@@ -74,21 +74,22 @@ def _is_seen(first: _Section, drawing: Any) -> bool:
     )
 
 
-def add_code(document: Any, draw: Draw) -> bool:
-    """Put the code in the margin of every page, or else on the first page. Return whether the layout had room."""
+def add_code(document: Any, draw: Draw) -> Literal["", "margin_grown", "no_room"]:
+    """Put the code in the margin of every page, or else on the first page. Return what that cost the layout."""
     sections = list(_split_sections(document))
     if spot := _find_on_every_page(document, sections):
         _add_to_headers(document, spot, draw)
-        return True
+        return ""
     if spot := _find_on_first_page(document, sections[0]):
         _add_to_first_page(document, spot, draw)
-        return True
+        return ""
     _widen_top_margins(document, sections)
     if spot := _find_on_every_page(document, sections):
         _add_to_headers(document, spot, draw)
-    else:  # a header's picture would lie beneath whatever is in the way
-        _add_to_first_page(document, next(_list_spots()), draw)
-    return False
+        return "margin_grown"
+    # A header's picture would lie beneath whatever is in the way.
+    _add_to_first_page(document, next(_list_spots()), draw)
+    return "no_room"
 
 
 def _split_sections(document: Any) -> Iterator[_Section]:

@@ -54,7 +54,7 @@ Values = Mapping[str, str | Picture | Rows]
 class Template:
     """A file that `cleaning.clean` admitted, or one of ours. It is filled once."""
 
-    code_fault: Literal["", "moved", "no_room"] = ""
+    code_fault: Literal["", "moved", "margin_grown", "no_room"] = ""
     """Once filled: whether the code was added because its placeholder would not show it, or displaced anything."""
 
     def __init__(self, body: bytes) -> None:
@@ -93,10 +93,10 @@ class Template:
             drawn_codes += self._replace(text, part, pieces, code)
         if code and not code_placement.is_any_seen(self._document, drawn_codes):
             has_placeholder = any(_look_up(values, name) == [code] for name in self._names)
-            has_room = code_placement.add_code(
+            fault = code_placement.add_code(
                 self._document, lambda part, size: self._draw(part, Picture(code.body, size, size))
             )
-            self.code_fault = "no_room" if not has_room else "moved" if has_placeholder else ""
+            self.code_fault = fault or ("moved" if has_placeholder else "")
         output = BytesIO()
         self._document.save(output)
         return pin_timestamps(output)

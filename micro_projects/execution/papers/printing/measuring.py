@@ -98,7 +98,8 @@ def measure_lines(blocks: Iterable[Any], top: float, page: Page, styles: Any) ->
             yield Box(measure_body([block], page).across, Span(top, middle))
             return
         formats = list(_list_formats(block, styles))
-        sizes = [_read_length(one, W + "val", _POINT / 2) for one in block.iterfind(f".//{W}r/{W}rPr/{W}sz")]
+        fonts = filter(_is_in_line, block.iterfind(f".//{W}r/{W}rPr/{W}sz"))
+        sizes = [_read_length(one, W + "val", _POINT / 2) for one in fonts]
         size = max(sizes, default=0) or _read_format(formats, "rPr", "sz", "val", _POINT / 2) or 10 * _POINT
         if has_ink(block):
             yield Box(_measure_text(block, formats, size, column), Span(top, middle))
@@ -259,17 +260,24 @@ def _locate(position: Position, paper: Span, text: Span, anchors: Span | None) -
 
 def _measure_text(paragraph: Any, formats: list[Any], size: float, column: Span) -> Span:
     """Return the part of the column that a paragraph's text takes."""
-    text = "".join(one.text or "" for one in paragraph.iter(W + "t"))
+    text = "".join(one.text or "" for one in paragraph.iter(W + "t") if _is_in_line(one))
     spaced = [_read_length(one, W + "val") for one in paragraph.iterfind(f".//{W}rPr/{W}spacing")]
     extra = max([_read_format(formats, "rPr", "spacing", "val"), *spaced])
     width = sum(extra + size * (0.7 if east_asian_width(one) in ("Na", "H") else 1.05) for one in text)
     width += sum(abs(_read_format(formats, "pPr", "ind", side)) for side in ("left", "right", "firstLine"))
-    is_uneven = next(paragraph.iter(*_UNEVEN, DRAWING + "inline"), None) is not None
+    is_uneven = any(map(_is_in_line, paragraph.iter(*_UNEVEN, DRAWING + "inline")))
     align, slack = _find_format(formats, "pPr", "jc", "val"), column.length - width
     if is_uneven or slack < 0 or align == "distribute":
         return column
     start = column.start + {"center": slack / 2, "right": slack, "end": slack}.get(align, 0)
     return Span(start, start + width)
+
+
+def _is_in_line(element: Any) -> bool:
+    """A floating shape and its text take no room in the line that anchors them."""
+    if element.tag == W + "pict" and any(map(_read_old_shape, element.iterchildren(VML + "*"))):
+        return False
+    return _find_around(element, W + "txbxContent") is None
 
 
 def _list_formats(paragraph: Any, styles: Any) -> Iterator[Any]:
