@@ -10,7 +10,7 @@ from micro_projects.execution.facts import deal_rules, rules
 from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.queries import load_project_facts
-from micro_projects.execution.papers import refusals
+from micro_projects.execution.papers import queries, refusals
 from micro_projects.execution.papers.facts import to_fact
 from micro_projects.execution.papers.models import Paper
 from micro_projects.extensions import db
@@ -26,6 +26,15 @@ def list_expected(project_id: int, waiting: Collection[Paper]) -> list[ProjectFa
     withdrawn = {paper.withdraws_id for paper in waiting} - {None}
     kept = [fact for fact in load_project_facts(project_id) if fact.paper_id not in withdrawn]
     return [*kept, *(to_fact(paper) for paper in waiting if not paper.withdraws_id)]
+
+
+def find_party(paper: Paper) -> str:
+    """Return the name that the paper's contract or payee has from other papers, which `assign` gives it if blank."""
+    if paper.deal is None:
+        return ""
+    waiting = queries.list_papers(Paper.project_id == paper.project_id, Paper.id != paper.id, queries.WAITING)
+    balance = rules.add_up(list_expected(paper.project_id, waiting)).balances.get(paper.deal)
+    return balance.party if balance else ""
 
 
 def is_overdrawn(standing: Standing) -> bool:

@@ -9,6 +9,7 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.execution.facts.kinds.base import Kind
 from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers.forms import PaperForm, list_typed_lines, read_values
 from micro_projects.execution.papers.models import Paper, PaperLine
@@ -31,16 +32,17 @@ def describe_values(
     values["finding_id"] = paper.finding_id and db.session.get_one(SubjectRow, paper.finding_id).code
     for name in ("day", *kind.fields):
         if (value := values.get(name)) not in (None, []) and name not in without:
-            label = _(kind.labels[name]) if name in kind.labels else _get_label(name)
-            yield label, value if name == "lines" else [_format(value)]
+            yield get_label(kind, name), value if name == "lines" else [_format(value)]
     if kind.has_signers and "signers" not in without:
         signed = [signer.name or names.get(signer.person_id or 0, "") for signer in paper.signers]
         yield _("签字人"), [_("、").join(signed) or _("无")]
 
 
-def _get_label(name: str) -> str:
-    """Return the label of an unbound field, which a `FieldList` takes second."""
-    return str(getattr(PaperForm, name).args[name == "lines"])
+def get_label(kind: Kind, name: str) -> str:
+    """Return the kind's own label, or that of the unbound field, which a `FieldList` takes second."""
+    return str(
+        _(kind.labels[name]) if name in kind.labels else getattr(PaperForm, name).args[name == "lines"]
+    )
 
 
 def _format(value: object) -> str:

@@ -12,7 +12,8 @@ from sqlalchemy import select, union, update
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.facts.rules import KINDS
-from micro_projects.execution.papers.display import describe_values
+from micro_projects.execution.papers import deals
+from micro_projects.execution.papers.display import describe_values, get_label
 from micro_projects.execution.papers.forms import HANDWRITTEN, RECEIPTS
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.papers.sheet_models import CODE_PREFIX, PrintedSheet, ScannedPage
@@ -42,8 +43,19 @@ def draw_code() -> str:
 def dump_printed_values(paper: Paper) -> str:
     """Return what a form would print of a paper, as JSON by Chinese label."""
     with force_chinese():
-        values = describe_values(paper, {}, HANDWRITTEN)
-        return json.dumps({label: " ".join(" / ".join(lines).split()) for label, lines in values})
+        values = dict(describe_values(paper, {}, HANDWRITTEN))
+        if not paper.party:
+            values |= {label: [text] for label, text in _describe_implied(paper).items()}
+        return json.dumps({label: " ".join(" / ".join(lines).split()) for label, lines in values.items()})
+
+
+def _describe_implied(paper: Paper) -> dict[str, str]:
+    """Return, by Chinese label, what a form prints and entering stores although nobody typed it."""
+    kind = KINDS[paper.kind]
+    if "party" not in kind.fields or not (party := deals.find_party(paper)):
+        return {}
+    with force_chinese():
+        return {get_label(kind, "party"): " ".join(party.split())}
 
 
 def forget_printed_values(papers: Sequence[Paper]) -> None:
@@ -74,7 +86,10 @@ def describe_changes(papers: Sequence[Paper]) -> dict[int, list[str]]:
             line = _("%(label)s：曾打印为“%(old)s”，现在填的是“%(new)s”。", label=_(label), old=old, new=new)
             # Receipts that come in after the signing change no sum.
             is_added = label == receipts and set(was.get(label, "").split()) <= set(new.split())
-            if old != new and not is_added and line not in changes[key]:
+            if old == new or is_added or line in changes[key]:
+                continue
+            # A form that was printed without a contract gets its name from one later.
+            if label in was or _describe_implied(by_id[key]).get(label) != new:
                 changes[key].append(line)
     elsewhere = (
         scanned.with_only_columns(PaperScan.paper_id, SubjectRow.code)

@@ -5,15 +5,17 @@ from dataclasses import replace
 from io import BytesIO
 
 import pytest
+from execution.papers.test_pile import Desk, shoot
 
 from builders import invoices, papers
 from builders import word_files as word
 from builders.paper_pages import PaperPages
 from builders.pictures import picture
 from builders.proposals import TEXT
-from micro_projects.execution.papers import queries
+from micro_projects.execution.papers import queries, sheets
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.queries import find_code
+from micro_projects.execution.papers.printing.rules import FORMS, ONLY_UPLOADED
 from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -224,3 +226,52 @@ def test_an_activity_has_its_own_acceptance(approved, staff):
     text = word.read_text(staff.print("acceptance", sheet={"delivered_on": "2026-05-09", "attendance": "86"}))
     assert "|举办日期|2026年5月9日|参加人数|86|" in text
     assert "质保期" not in text
+
+
+TYPED = {
+    "comparison": {"party": papers.FIRM, "amount": "88000"},
+    "change": {"text": "增加排水沟", "amount": "800"},
+    "handover": {"maintainer": "小区物业"},
+    "payment": {"amount": "1000"},
+    "reimbursement": {"party": "李明", "amount": "30"},
+    "release": {"party": papers.FIRM, "amount": "100"},
+}
+
+
+def record_contract(works, party=papers.FIRM):
+    return papers.record(works, papers.paper(works, "contract", yuan=40_000, party=party))[0]
+
+
+def bring_back(works, kind, **typed):
+    """Upload a printed form, add what is written by hand, and return what its confirmer is told has changed."""
+    draft, desk = stored(works, kind)[-1], Desk(works)
+    signed = {"day": works.today().isoformat(), "signers": works.as_("officer").id, "is_passed": "yes"}
+    desk.press(desk.upload(shoot(find_code(draft))), "enter", {draft: signed | typed})
+    assert draft.entered_at
+    return sheets.describe_changes([draft])[draft.id]
+
+
+@pytest.mark.parametrize("kind", [kind for kind in FORMS if kind not in ONLY_UPLOADED])
+def test_a_form_that_was_only_dated_and_signed_has_not_changed(approved, staff, kind):
+    record_contract(approved)
+    papers.record(approved, papers.paper(approved, "payment", yuan=9_000, withheld=300))
+    staff.print(kind, **TYPED.get(kind, {}))
+    assert bring_back(approved, kind) == []
+
+
+def test_a_contract_that_was_entered_after_printing_is_no_change(approved, staff):
+    staff.print("change", **TYPED["change"])
+    record_contract(approved)
+    assert bring_back(approved, "change") == []
+
+
+def test_a_change_that_was_moved_to_another_contract_is_shown(approved, staff):
+    first, second = record_contract(approved), record_contract(approved, "南山建设")
+    staff.print("change", deal=first.deal, **TYPED["change"])
+    (line,) = bring_back(approved, "change", deal=second.deal)
+    assert f"曾打印为“{papers.FIRM}”，现在填的是“南山建设”" in line
+
+
+def test_a_payment_form_shows_an_award_that_was_made_on_screen(works):
+    works.born().registered(1).procuring().quoted().awarded()
+    assert "中选金额|16,000.00|" in word.read_text(PaperPages(works).print("payment", amount="4000"))

@@ -56,7 +56,9 @@ class Register:
         self.has_contract = bool(self.standing.contracts or self.find_latest("contract", "amount"))
         self.is_activity = project.kind == "service" and not self.has_contract
         self.is_being_accepted = any(row.kind == "acceptance" and not row.entered_at for row in pending)
-        prices = (self.find_latest(kind, "amount") for kind in ("contract", "comparison"))
+        prices = [self.find_latest(kind, "amount") for kind in ("contract", "comparison")]
+        # An award that was made on screen is a fact, but no paper.
+        prices += [fact.amount for fact in reversed(sort_facts(self.entered)) if fact.kind == "comparison"]
         self.price = self.standing.contracted or next(filter(None, prices), ZERO)
 
     def find_maintainer(self) -> str:
