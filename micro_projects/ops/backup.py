@@ -291,13 +291,19 @@ def _all_or_nothing(mark: Path, has_data: bool) -> Iterator[OldDatabase | None]:
 
 
 def _keep_newer_uploads(folder: Path, settings: Settings, withheld: set[str]) -> None:
-    """Copy the uploads that the backup in `folder` lacks out of the scheduler's reach, except withheld ones."""
+    """Copy the uploads that the backup in `folder` lacks out of the scheduler's reach, except withheld ones.
+
+    They are also compared by content, since a form that was never saved can leave a copy under another token.
+    """
     withheld |= {
         token for line in external_record.lines(settings.common) for token in line.get("files", "").split()
     }
     newer = queries.find_orphaned_tokens() - set(Folder(folder / "files").tokens()) - withheld
+    hashes = set(db.session.scalars(select(File.sha256).where(File.sealed_alt.is_not(None))))
     db.session.rollback()
     store, kept = storage.store(), Folder(settings.home / NEWER_UPLOADS)
+    hashes.update(digest for token in (withheld if newer else ()) for digest in _hash_parts(store, token))
+    newer = {token for token in newer if hashes.isdisjoint(_hash_parts(store, token))}
     for token in newer - set(kept.tokens()):
         kept.write(token, {part: store.read(token, part) for part in store.parts(token)})
         os.utime(kept.place(token), (read_clock().timestamp(),) * 2)
@@ -308,6 +314,10 @@ def _keep_newer_uploads(folder: Path, settings: Settings, withheld: set[str]) ->
             "MICRO_PROJECTS_STORAGE_URL",
             err=True,
         )
+
+
+def _hash_parts(store: Store, token: str) -> Iterator[bytes]:
+    return (sha256(store.read(token, part)).digest() for part in store.parts(token))
 
 
 def remove_expired(app: Flask) -> None:

@@ -12,6 +12,7 @@ from click.testing import CliRunner
 from community.people.roll.test_batched_import import import_roll
 from sqlalchemy import inspect, select
 
+from builders import papers
 from builders.objections import Objecting, latest_notice
 from builders.phones import admit_phone, open_with_cookie, read_cookie
 from builders.pictures import PDF
@@ -311,15 +312,18 @@ def test_password_never_reaches_a_newcomer_with_the_same_id(founded, back_up, re
 
 
 def test_newer_uploads_are_kept_unless_withheld_and_expire(founded, settings, clock, back_up, restored):
-    def upload():
-        ready, place = file_actions.prepare(BytesIO(PDF)), founded.place()
+    def upload(body):
+        ready, place = file_actions.prepare(BytesIO(body)), founded.place()
         with begin_write() as now:
             by = founded.actor("worker1", now)
             return file_actions.attach_file(by, ready, None, place.id, place.path, "同意书", now)
 
-    destroyed = upload()
+    bodies = [papers.scan(), papers.scan()]
+    destroyed = upload(bodies[0])
     back_up()
-    newer, withheld = upload(), upload()
+    newer, withheld = upload(PDF), upload(bodies[1])
+    for body in bodies:  # copies that no form saved
+        file_actions.prepare(BytesIO(body))
     with begin_write():
         file_actions.seal(withheld)
         file_actions.destroy(destroyed)

@@ -92,12 +92,16 @@ def unseal(row: File) -> None:
 
 
 def destroy(row: File) -> None:
-    """Erase a redacted file's description now and its content after commit; the daily sweep removes any leftovers."""
+    """Erase a redacted file's description now and its content after commit."""
     row.alt = rules.DESTROYED_ALT
     row.sealed_alt = ""
-    token = row.token
     row.perceptual_hash = ""
     row.invoice_reading = None
+    discard_after_commit(row.token)
+
+
+def discard_after_commit(token: str) -> None:
+    """Delete stored content that no row needs. The daily sweep removes it if this fails."""
 
     def delete_content() -> None:
         with suppress(OSError):

@@ -80,6 +80,20 @@ def list_unrestricted(condition: ColumnElement[bool]) -> Sequence[File]:
     return sorted(db.session.scalars(query), key=lambda row: row.id)
 
 
+def list_private_copies(files: Iterable[File]) -> list[File]:
+    """Return the unsealed uploads of the same content as the private ones of these files, themselves included.
+
+    A page may have been discarded or taken off a draft before, or put on the wrong community's pile.
+    """
+    return [
+        copy
+        for file in files
+        if not file.public
+        for copy in list_unrestricted((File.sha256 == file.sha256) & ~File.public)
+        if copy.place_id == file.place_id or copy.subject_id is None
+    ]
+
+
 def _may_open(by: Actor, row: File) -> bool:
     """Decide by role, else by the `check_file_owner` hook, else by who uploaded the file."""
     if by.holds(rules.READERS, row.path):

@@ -14,6 +14,7 @@ from sqlalchemy import update
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.community.files import actions as file_actions
+from micro_projects.community.files.queries import list_private_copies
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure import hookspecs as disclosure_hookspecs
@@ -119,10 +120,10 @@ def _store_requests(
         parts = sorted({name for name in names if not name.startswith(rules.FILE)})
         require(all((entry.log_id, entry.index, name) in readable for name in parts), rules.NOT_THERE)
         if tokens := rules.tokens(names):
-            require(
-                {file.token for file in queries.redactable_files(entry, tokens)} >= set(tokens),
-                rules.NOT_THERE,
-            )
+            files = {file.token: file for file in queries.redactable_files(entry, tokens)}
+            require(files.keys() >= set(tokens), rules.NOT_THERE)
+            copies = list_private_copies(files[token] for token in tokens)
+            tokens = sorted({*tokens, *(copy.token for copy in copies)})
         row = Redaction(
             code=codes[entry],
             log_id=entry.log_id,
@@ -250,7 +251,8 @@ def decline(by: Actor, row: Redaction, now: datetime) -> None:
     permit(by, "redaction.decline", row.place_id, row.path)
     for declined in (row, *queries.list_companions(row)):
         audit_trail.apply_transition(declined, rules.MACHINE, "decline", by=by, at=now, code=declined.code)
-    _notify_people({row.requested_by} - {by.id}, row, build_message(DECLINED, code=row.code), now)
+    message = build_message(FILES_DECLINED if row.files else DECLINED, code=row.code)
+    _notify_people({row.requested_by} - {by.id}, row, message, now)
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
@@ -315,7 +317,7 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
             _require_impartial_rejection(by, kept, now)
     for decided in (*companions, row):
         _decide_appeals(by, decided, upheld, now)
-    message = build_message(UPHELD if upheld else REJECTED, code=row.code)
+    message = _describe_upheld(row) if upheld else build_message(REJECTED, code=row.code)
     _notify_people({open_appeal.person_id for open_appeal in appeals}, row, message, now)
 
 
@@ -382,7 +384,7 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
     shown_parts.refresh_entries([(row.log_id, row.index)], Sources())
     deadlines.reopen_requests(row, now)
     disclosure_hookspecs.redaction_changed.emit(row.log_id, row.index)
-    message = build_message(UPHELD, code=row.code)
+    message = _describe_upheld(row)
     _disclose_about_redaction(
         row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": True}
     )
@@ -462,6 +464,11 @@ def _disclose_about_redaction(
     )
 
 
+def _describe_upheld(row: Redaction) -> Sentence:
+    """A private file does not become public."""
+    return build_message(FILES_UPHELD if row.files else UPHELD, code=row.code)
+
+
 def _notify_people(people: Iterable[int | None], row: Redaction, message: Sentence, now: datetime) -> None:
     send_notification(people, message, f"/redactions/{row.code}", now)
 
@@ -493,9 +500,11 @@ FILES_HIDDEN = {
     ),
 }
 DECLINED = N_("您提出的遮盖请求%(code)s未获确认，内容照常公开。")
+FILES_DECLINED = N_("您提出的遮盖请求%(code)s未获确认，未作遮盖。")
 APPEALED = N_("收到对遮盖%(code)s的申诉；裁决以前，原文封存，不销毁。")
 APPEAL_RECEIVED = N_("您对遮盖%(code)s的申诉已登记，裁决后将通知您。")
 UPHELD = N_("对遮盖%(code)s的申诉成立，遮盖的部分已经恢复公开。")
+FILES_UPHELD = N_("对遮盖%(code)s的申诉成立，遮盖已经解除。")
 REJECTED = N_("对遮盖%(code)s的申诉不成立，遮盖的部分不恢复。")
 DESTROYED = N_("遮盖%(code)s的申诉期已过，%(count)d个部分的原文已经销毁；其余部分照常可以核对。")
 FILES_DESTROYED = N_("遮盖%(code)s的申诉期已过，%(count)d项内容（含照片或文件）已经销毁；日志照常可以核对。")

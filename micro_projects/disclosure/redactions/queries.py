@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, exists, or_, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, exists, func, or_, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
@@ -29,7 +29,7 @@ from micro_projects.disclosure.redactions.rules import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.refusal import Refused, require_found
 
 
 class Case(NamedTuple):
@@ -68,10 +68,26 @@ def files(row: Redaction) -> Sequence[File]:
 
 
 def archived(row: Redaction) -> set[int]:
-    """Return the ids of a redaction's project files. They support the accounts, so they are never destroyed."""
-    query = select(File.id).join(SubjectRow, SubjectRow.id == File.subject_id)
-    query = query.where(File.token.in_(row.files.split()), SubjectRow.kind == "project")
-    return set(db.session.scalars(query)) if row.files else set()
+    """Return the ids of a redaction's project files and their private copies.
+
+    They support the accounts, so they are never destroyed.
+    """
+    named = files(row)
+    projects = select(SubjectRow.id).filter_by(kind="project")
+    projects = projects.where(SubjectRow.id.in_([file.subject_id for file in named]))
+    project_ids = set(db.session.scalars(projects)) if named else set()
+    kept = [file for file in named if file.subject_id in project_ids]
+    hashes = {file.sha256 for file in kept}
+    return {file.id for file in named if file in kept or (not file.public and file.sha256 in hashes)}
+
+
+def load_withheld_hashes() -> set[bytes]:
+    """Return the hashes of the files that are redacted, or whose redaction awaits confirmation."""
+    query = select(Redaction.files).where(
+        Redaction.state.in_(("requested", *IN_FORCE)), Redaction.files != ""
+    )
+    tokens = " ".join(db.session.scalars(query)).split()
+    return set(db.session.scalars(select(File.sha256).where(File.token.in_(tokens)))) if tokens else set()
 
 
 def redactable_files(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
@@ -92,22 +108,31 @@ def find_entry_for_file(file: File) -> tuple[str, int]:
     """Return (log code, entry index) of the public log entry to which a request to redact an upload is attached.
 
     Entries about the record that the file belongs to (such as a project) come first, then those about its annual
-    cycle. Of these, the latest up to the upload is chosen, or else the latest of all. Raises `Refused` (404) if
-    no redactable entry exists.
+    cycle. Of these, it is the latest that published the file's hash or was made with the upload. Failing that, the
+    first stands for the whole record. Raises `Refused` (404) if no redactable entry exists.
     """
     subject = require_found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
-    query = select(Log.code, LogEntry.index).join(Log, Log.id == LogEntry.log_id)
+    facts = select(func.coalesce(ContentPart.body, ContentPart.shown_instead)).where(
+        ContentPart.log_id == LogEntry.log_id,
+        ContentPart.index == LogEntry.index,
+        ContentPart.name == "facts",
+    )
+    query = select(Log.code, LogEntry.index, LogEntry.issued_at, facts.scalar_subquery().label("facts"))
+    query = query.join(Log, Log.id == LogEntry.log_id).order_by(LogEntry.log_id, LogEntry.index)
     query = query.where(
         LogEntry.place_id == file.place_id, *(~LogEntry.kind.startswith(prefix) for prefix in NEVER)
     )
-    later = LogEntry.issued_at > file.uploaded_at
-    query = query.order_by(later, LogEntry.log_id.desc(), LogEntry.index.desc()).limit(1)
-    candidates = (
-        db.session.execute(query.where(LogEntry.subject_kind == kind, LogEntry.subject_id == id_)).first()
-        for kind, id_ in ((subject.kind, subject.id), ("cycle", subject.cycle_id))
-    )
-    log, index = require_found(next(filter(None, candidates), None), NO_ENTRY)
-    return log, index
+    digest = file.sha256.hex().encode()
+    for kind, id_ in ((subject.kind, subject.id), ("cycle", subject.cycle_id)):
+        rows = db.session.execute(
+            query.where(LogEntry.subject_kind == kind, LogEntry.subject_id == id_)
+        ).all()
+        naming = [row for row in rows if digest in (row.facts or b"")]
+        own = [row for row in naming or rows if row.issued_at == file.uploaded_at] or naming
+        if rows:
+            log, index, *_rest = own[-1] if own else rows[0]
+            return log, index
+    raise Refused(NO_ENTRY)
 
 
 def seals(log_id: int, index: int, names: Sequence[str]) -> Sequence[RedactionPart]:

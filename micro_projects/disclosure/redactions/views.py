@@ -132,7 +132,7 @@ def may_withhold_file(file: File, *, even_private: bool = False) -> bool:
 @bp.get("/files/<token>/withhold")
 @allow("redaction.request")
 def withhold_file(token: str) -> ResponseReturnValue:
-    """Redirect from a file to the redaction form of its nearest log entry, with the file selected."""
+    """Redirect from a file to the redaction form of its log entry, with the file selected."""
     file = file_queries.openable(token, get_actor())
     require(may(get_actor(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
     log, index = queries.find_entry_for_file(file)

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 
+from sqlalchemy import exists, select
+
 from micro_projects.community.audit_trail.actions import write_audit_entry
+from micro_projects.community.files.models import File
 from micro_projects.community.inbox.actions import send_notification
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.matching import fold_name
 from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers import deals, queries, refusals, signers
-from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperClaim, PaperTypist
+from micro_projects.execution.papers.models import Paper, PaperAnswer, PaperClaim, PaperScan, PaperTypist
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
 from micro_projects.execution.project.refusals import REASON_NEEDED
@@ -81,7 +84,8 @@ def withdraw(
         earlier = queries.find_replacement(wrong.id)
     require(withdrawal.confirmed_at is None, refusals.WITHDRAWN)
     withdrawal.text, first_typist = reason, withdrawal.entered_by
-    if earlier not in (None, replacement):
+    if earlier and earlier is not replacement:
+        release_scans(earlier, kept=[scan.file_id for scan in replacement.scans] if replacement else ())
         db.session.delete(earlier)
     if replacement:
         replacement.replaces_id = wrong.id
@@ -114,7 +118,23 @@ def delete_draft(by: Actor, project: Project, paper: Paper, now: datetime) -> No
     require(paper.confirmed_at is None, refusals.CONFIRMED)
     write_audit_entry(by, "project.delete_draft_paper", project.ref, now, paper=paper.id, kind=paper.kind)
     for row in _with_partners([paper]):
+        release_scans(row)
         db.session.delete(row)
+
+
+def release_scans(draft: Paper, kept: Collection[int] = ()) -> None:
+    """Take the files that leave a draft out of its project's archive, since they may show another project's paper.
+
+    The title tells them from the files of a claim on screen, which its draft only borrows.
+    """
+    if not (dropped := {scan.file_id for scan in draft.scans}.difference(kept)):
+        return
+    kind = KINDS[draft.kind]
+    is_shared = exists().where(PaperScan.file_id == File.id, PaperScan.paper_id != draft.id)
+    query = select(File).where(File.id.in_(dropped), File.alt.in_((kind.label, kind.enclosure)), ~is_shared)
+    with db.session.no_autoflush:
+        for file in db.session.scalars(query):
+            file.subject_id = None
 
 
 def require_waiting(project: Project, papers: Sequence[Paper]) -> None:

@@ -20,7 +20,7 @@ from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
 from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.names import is_same_name
-from micro_projects.execution.papers import deals, pile_queries, queries, refusals, signers
+from micro_projects.execution.papers import actions, deals, pile_queries, queries, refusals, signers
 from micro_projects.execution.papers.forms import MOST_LINES, PaperForm, read_values
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.papers.page_forms import EntryForm
@@ -237,6 +237,7 @@ class Entry:
                     )
             paper = source if source and not source.confirmed_at else Paper(kind=part.kind.code)
             if paper is source:
+                actions.release_scans(paper, kept=file_ids)
                 paper.signers = []  # or the same signer would be inserted before being deleted
                 db.session.flush()
             elif source:

@@ -9,9 +9,10 @@ from typing import NamedTuple
 from sqlalchemy import update
 
 from micro_projects.community.audit_trail.actions import write_audit_entry
-from micro_projects.community.files.actions import StoredUpload, attach_file
+from micro_projects.community.files.actions import StoredUpload, attach_file, discard_after_commit
 from micro_projects.community.files.models import File
 from micro_projects.community.places.models import Place
+from micro_projects.disclosure.redactions.queries import load_withheld_hashes
 from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.papers import actions, pile_queries
 from micro_projects.execution.papers.models import Paper, PaperScan, PaperTypist
@@ -48,7 +49,7 @@ def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetim
         sheet.code: sheet for sheet in pile_queries.find_sheets([page.upload.sheet_code for page in arrivals])
     }
     digests = File.sha256.in_([page.upload.sha256 for page in arrivals])
-    seen = {row.file.sha256 for row in pile_queries.list_pages(place.id, digests)}
+    seen = {row.file.sha256 for row in pile_queries.list_pages(place.id, digests)} | load_withheld_hashes()
     is_recent = (File.by_id == by.id) & (File.uploaded_at > now - _SAME_PILE)
     sheet, is_doubtful = _find_last_sheet(pile_queries.list_pages(place.id, is_recent))
     certain: list[tuple[PrintedSheet, PilePage]] = []
@@ -58,6 +59,7 @@ def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetim
             sheet, is_doubtful = sheets.get(upload.sheet_code), False
         if upload.sha256 in seen:
             repeated += 1
+            discard_after_commit(upload.token)
             continue
         seen.add(upload.sha256)
         is_doubtful |= not (has_code or upload.invoice_number)

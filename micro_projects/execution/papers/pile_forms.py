@@ -53,6 +53,7 @@ class UploadForm(Form):
         for file, body, found in zip(files, bodies, pages.decode_pile(bodies, CODE_PATTERN), strict=True):
             try:
                 require(len(body) <= MAX_PHOTO_BYTES, _TOO_BIG)
+                scans.require_not_withheld(body)
                 if isinstance(found, Refused):
                     raise found
                 stored = [Arrival(scans.store_page(page), page.has_code) for page in found]

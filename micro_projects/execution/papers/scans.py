@@ -2,23 +2,43 @@
 
 from contextlib import suppress
 from dataclasses import replace
+from hashlib import sha256
 from io import BytesIO
 from typing import IO
 
 from micro_projects.community.files import pages, rules, uploads
 from micro_projects.community.files.models import DOCUMENT
 from micro_projects.community.files.uploads import StoredUpload
+from micro_projects.disclosure.redactions.queries import load_withheld_hashes
 from micro_projects.execution.money.invoices.contents import InvoiceContents
 from micro_projects.execution.money.invoices.page_parser import parse_qr_code
 from micro_projects.execution.money.invoices.parser import require_one_invoice
 from micro_projects.execution.money.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers.sheet_models import CODE_PATTERN
-from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+
+_WITHHELD = Refusal(
+    "scan_withheld",
+    N_("这份文件已被遮盖或正在申请遮盖，未再次保存。"),
+    N_("请遮住不宜保存的内容，重新拍照或扫描后上传。"),
+    422,
+)
+
+
+def require_not_withheld(body: bytes) -> None:
+    """Refuse a redacted document, whose pages would otherwise be stored under hashes of their own."""
+    require(sha256(body).digest() not in load_withheld_hashes(), _WITHHELD)
 
 
 def prepare_scan(stream: IO[bytes], *, has_receipts: bool) -> StoredUpload:
     """Store one photo or document. Among receipts, a red invoice or several in one file are refused."""
-    body = uploads.read_upload(stream)
+    stored = _store_scan(uploads.read_upload(stream), has_receipts=has_receipts)
+    with uploads.discard_on_failure(stored):
+        require(stored.sha256 not in load_withheld_hashes(), _WITHHELD)
+    return stored
+
+
+def _store_scan(body: bytes, *, has_receipts: bool) -> StoredUpload:
     if rules.detect_image_format(body):
         (decoded,) = pages.decode_pile([body], CODE_PATTERN)
         if isinstance(decoded, Refused):

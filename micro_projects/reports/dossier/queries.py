@@ -164,7 +164,7 @@ def _match_files(project: Project) -> ColumnElement[bool]:
 def list_attachments(project: Project) -> Sequence[File]:
     """Return the dossier's files, public or not, except redacted and hidden ones."""
     scans = select(PaperScan.file_id).join(Paper).where(Paper.project_id == project.id)
-    # A page that was taken off a draft still names its project, but may be another project's paper.
+    # A page that an earlier release took off a draft still names its project, but may be another's paper.
     is_scan = File.id.in_(scans) | exists().where(ScannedPage.file_id == File.id)
     is_confirmed = File.id.in_(scans.where(Paper.confirmed_at.is_not(None)))
     return file_queries.list_unrestricted(_match_files(project) & (~is_scan | is_confirmed))

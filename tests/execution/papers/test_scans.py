@@ -10,6 +10,7 @@ import pytest
 from execution.papers.test_pile import CODE, Desk, list_loose, shoot
 from PIL import Image, ImageChops, ImageDraw, ImageOps
 from pypdf import PdfReader
+from sqlalchemy import select
 
 from builders import invoices, papers
 from builders.objections import Objecting
@@ -20,6 +21,8 @@ from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files import integrity, pages, queries, rules, storage, uploads
 from micro_projects.community.files.models import DOCUMENT, File
 from micro_projects.demo.invoices import build_invoice_pdf
+from micro_projects.disclosure.log.queries import entries_of
+from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.execution.money.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers import actions
 from micro_projects.execution.papers.models import Paper
@@ -31,6 +34,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import backup
 from micro_projects.reports.dossier.cache import Cache
 from micro_projects.reports.dossier.contents import Scan
+from micro_projects.reports.dossier.queries import list_attachments
 from micro_projects.reports.dossier.rendering import render_files
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
@@ -123,6 +127,94 @@ def test_a_kept_page_moves_with_its_picture_and_is_exported_until_it_is_redacted
     with begin_write():
         file_actions.destroy(db.session.get(File, invoice.id))
     assert (storage.store().parts(invoice.token), list(integrity.check_files_exist())) == ([], [])
+
+
+def ask_to_redact(works, file):
+    visits = Visits(works.app, works.clock)
+    form = visits.browser("officer").get(f"/files/{file.token}/withhold").location
+    return visits.presses("officer", form, "/withhold", ground="personal", reference="第四十七条").path
+
+
+def redact(works, file):
+    case = ask_to_redact(works, file)
+    Visits(works.app, works.clock).sends("district", f"{case}/confirm")
+    db.session.rollback()
+    return case
+
+
+def record_delivery(works, body):
+    """Upload a scan on the project's own page, have it confirmed, and return its file."""
+    staff = PaperPages(works)
+    staff.type(staff.open(), delivery1={"day": works.today(), "scans": (BytesIO(body), "送货单")})
+    return list_files(*papers.confirm(works))[0]
+
+
+def test_a_repeated_pile_leaves_no_second_copy(approved):
+    desk, pile = Desk(approved), scan_to_pdf(draw_sheet(), draw_sheet(seed=1))
+    desk.upload(pile)
+    stored = set(storage.tokens())
+    assert "有2页此前已经上传" in desk.upload(pile).text
+    assert set(storage.tokens()) == stored
+
+
+@pytest.mark.parametrize("scan", [photograph, scan_to_pdf])
+@pytest.mark.parametrize("step", [ask_to_redact, redact])
+def test_a_withheld_scan_is_not_stored_again_by_either_page(approved, scan, step):
+    body, staff = scan(draw_sheet()), PaperPages(approved)
+    step(approved, record_delivery(approved, body))
+    stored = set(storage.tokens())
+    again = {"day": approved.today(), "scans": (BytesIO(body), "送货单")}
+    assert "未再次保存" in staff.type(staff.open(), status=422, delivery1=again).errors
+    Desk(approved).upload(body, status=200 if scan is photograph else 422)
+    assert set(storage.tokens()) == stored
+
+
+@pytest.mark.each_database
+def test_a_redaction_seals_the_copies_that_were_discarded_or_misdirected(approved):
+    body, desk = shoot(), Desk(approved)
+    pile = desk.upload(body)
+    desk.press(pile, "discard", page=list_loose(pile))
+    Desk(approved, "worker9", "FT-XM").upload(body)
+    scan = record_delivery(approved, body)
+    case = redact(approved, scan)
+    copies = db.session.scalars(select(File).filter_by(sha256=scan.sha256)).all()
+    assert [copy.is_withheld for copy in copies] == [True] * 3
+    visits = Visits(approved.app, approved.clock)
+    visits.sends("resident01", f"{case}/appeal", text="没有个人信息。")
+    visits.sends("officer2", f"{case}/decide", upheld="yes")
+    db.session.rollback()
+    assert [copy.is_withheld for copy in copies] == [False] * 3
+    assert "恢复公开" not in visits.browser("").get(case).text
+
+
+def test_a_scan_that_left_its_draft_is_not_in_the_archive(approved):
+    staff = PaperPages(approved)
+    staff.type(staff.open(), "draft", delivery1={"day": approved.today()}, note1={"text": "开工"})
+    (delivery,), (note,) = (list_papers(Paper.kind == kind) for kind in ("delivery", "note"))
+    with begin_write() as now:
+        actions.delete_draft(approved.as_(papers.TYPIST), approved.project, note, now)
+    staff.type(staff.open(query=f"?draft={delivery.id}"), delivery1={"kept_scans": []})
+    papers.confirm(approved)
+    (scan,) = list_files(delivery)
+    staff.type(staff.open(query="?correct=1"), reason="传错了", delivery1={"kept_scans": []})
+    assert list_attachments(approved.project) == [scan]
+
+
+@pytest.mark.each_database
+def test_a_scans_redaction_names_its_own_paper_and_leaves_that_entry_whole(approved):
+    papers.record(approved, papers.paper(approved, "note", text="开工"))
+    approved.pass_days(1)
+    own, other = papers.paper(approved, "delivery"), papers.paper(approved, "acceptance")
+    unpublished = papers.paper(approved, "note").scans[0].file_id
+    approved.pass_days(1)
+    papers.record(approved, own, other)
+    case = redact(approved, list_files(own)[0])
+    entry = redaction_queries.case(case.rpartition("/")[2]).entry
+    assert (entry.kind, f'"number":{own.number}' in entry.sentence_facts) == ("project.paper", True)
+    page = Visits(approved.app, approved.clock).browser("").get(case).text
+    assert ("不改动该条目的内容" in page, "的部分内容已遮盖" in page) == (True, False)
+    _log, index = redaction_queries.find_entry_for_file(db.session.get(File, unpublished))
+    assert index == min(row.index for row in entries_of(approved.project.ref))
 
 
 def test_doctor_and_backups_know_a_kept_page(approved, settings, tmp_path, capsys):
