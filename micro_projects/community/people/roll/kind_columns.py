@@ -52,7 +52,8 @@ _ORDINARY = re.compile(
     "登记人|录入|[填制]表|费|共有|sex|gender"  # zh only
 )
 """Headings of facts that recur but do not decide who is a resident. One that is missing here costs one question."""
-_SHORT_WORD = re.compile(r"\D{1,8}|\d[类级]?")  # zh only
+_SHORT_WORD = re.compile(r"\D{1,8}|[0-4]|\d[类级]")  # zh only
+"""A bare number is a code only if it is small; larger ones count something."""
 _FOOTER_ROWS = 2
 _MOST_KINDS = 20
 

@@ -215,6 +215,7 @@ def test_few_recurring_words_are_a_question_about_the_column_and_then_each_word(
         ("职业", "保安,教师"),
         ("与户主关系", "户主,非亲属"),
         ("来源", "普查,普查"),
+        ("积分", "3,8"),
     ],
 )
 def test_ordinary_column_raises_no_question(heading, cells):
