@@ -83,6 +83,7 @@ def show_overview(place: str, year: int) -> str:
     communities = report.communities
     if (figure := sort.removeprefix("-")) in overview.FIGURES:
         communities = report.sort_communities(figure, descending=sort.startswith("-"))
+    has_tables = may(get_actor_or_none(), "reports.download_table", scope.place.id, scope.place.path)
     return _render_report(
         "reports/overview.html",
         scope,
@@ -96,6 +97,8 @@ def show_overview(place: str, year: int) -> str:
         late=_paginate(report.late, "late", scope, {}),
         stages=rules.STAGES,
         kinds=KINDS,
+        office_tables=list_tables(scope.place) if has_tables else (),
+        usual_period=Period.parse("", scope.year, now()),
     )
 
 
@@ -123,7 +126,6 @@ def show_compliance(place: str, year: int) -> str:
 def _render_report(template: str, scope: Scope, computed_at: datetime | None = None, **context: Any) -> str:
     at = now()
     actor = get_actor_or_none()
-    may_download_tables = may(actor, "reports.download_table", scope.place.id, scope.place.path)
     return render_template(
         template,
         scope=scope,
@@ -132,8 +134,7 @@ def _render_report(template: str, scope: Scope, computed_at: datetime | None = N
         months=rules.list_months(scope.year, at.astimezone(ZONE).date()),
         may_download_dossiers=scope.place.level == "community"
         and may(actor, "reports.download_attachments", scope.place.id, scope.place.path),
-        office_tables=list_tables(scope.place) if may_download_tables else None,
-        usual_period=Period.parse("", scope.year, at),
+        may_download_tables=may(actor, "reports.download_table", scope.place.id, scope.place.path),
         is_auditor=actor is not None and actor.holds(frozenset({"auditor"}), scope.place.path),
         now=computed_at or at,
         **context,
