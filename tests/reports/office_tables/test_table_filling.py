@@ -168,6 +168,7 @@ def test_receipts_and_payments_run_on_from_last_months_balance(ramp, staff, clie
     assert rows[5][2:7] == ["本月合计", None, 0, 64_780, closing[6]]
 
 
+@pytest.mark.each_database
 def test_payments_alone_have_their_vouchers_and_the_years_total(ramp, staff):
     record(ramp, paper(ramp, "refund", yuan=180, document_number="记-12"))
     blank = make_table("付款日期|凭证号|收款单位|金额（元）", "", "本月合计", "本年累计", ruled="A1:D4")
@@ -176,6 +177,7 @@ def test_payments_alone_have_their_vouchers_and_the_years_total(ramp, staff):
     assert [row[3] for row in rows[2:]] == [64_600, 91_000]
 
 
+@pytest.mark.each_database
 def test_assets_come_from_handovers_that_stand(ramp, staff):
     assets = [line("扶手", 3_000, quantity="18米", item="不锈钢"), line("标牌", 0, quantity="若干")]
     wrong, _right = record(
