@@ -83,7 +83,7 @@ TYPED = {
     "typed_number": Meaning(N_("在本站填写：数字"), "number"),
 }
 OFTEN_MISSING = frozenset(
-    "started_on due_on done_on signed_on content beneficiaries location progress voucher model".split()
+    "is_started started_on due_on done_on signed_on content beneficiaries location progress voucher model".split()
 )
 """Meanings that the records need not give, and that staff can type where they do not."""
 FORMULA = Meaning(N_("按原表的公式计算"), "number")

@@ -142,12 +142,14 @@ def _describe_project(row: ProjectRow) -> Values:
     if row.done_on and stage in ("preparing", "contracted", "executing"):
         stage = "done"
     is_accepted = stage in ("accepted", "finished")
+    is_started = stage not in ("preparing", "contracted", "terminated") or bool(row.started_on)
     answers = {
-        "is_started": stage not in ("preparing", "contracted", "terminated") or bool(row.started_on),
         "is_done": is_accepted or stage == "done",
         "is_accepted": is_accepted,
         "is_finished": stage == "finished",
     }
+    if is_started or stage == "preparing":  # after a contract, work often starts without any record
+        answers["is_started"] = is_started
     same = "code title kind location contractor progress proposed_on approved_on signed_on started_on due_on done_on"
     return {
         **{name: getattr(row, name) for name in same.split()},

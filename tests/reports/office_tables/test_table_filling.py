@@ -210,6 +210,12 @@ def test_a_day_that_no_record_gives_can_be_typed_and_no_other(ramp, staff):
     assert (first[1], type(first[2]), second[1:]) == ("4月20日", datetime, [None, "年底"])
 
 
+def test_a_contract_alone_does_not_say_whether_the_work_has_started(ramp, staff):
+    table = staff.add(make_blank("项目名称|是否开工|类别"))
+    assert read_rows(staff.download(table, month_of(ramp, 55)), 4)[0][1] is None
+    assert [row[1] for row in read_rows(staff.download(table, month_of(ramp)), 4)] == ["是", "否", None]
+
+
 def test_a_table_that_would_spill_over_its_page_is_fitted_to_its_width(staff):
     for columns, is_fitted in ((3, False), (12, True), (30, False)):
         table = staff.add(make_table([f"第{number}栏" for number in range(columns)]), name=f"{columns}栏")
