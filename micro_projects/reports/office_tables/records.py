@@ -148,7 +148,8 @@ def _describe_project(row: ProjectRow) -> Values:
         "is_accepted": is_accepted,
         "is_finished": stage == "finished",
     }
-    if is_started or stage == "preparing":  # after a contract, work often starts without any record
+    # Once there is a contract or an announced day, work often starts without any record.
+    if is_started or (stage == "preparing" and not row.due_on):
         answers["is_started"] = is_started
     same = "code title kind location contractor progress proposed_on approved_on signed_on started_on due_on done_on"
     return {
