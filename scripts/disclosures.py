@@ -21,11 +21,21 @@ ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
 HEAD = """# Disclosures
 
-`scripts/disclosures.py` generates this index of the kinds of entry in the [public log](log-format.md), by package.
-Each code links to its JSON schema, which names it in both languages and says when it is published and what it holds.
-Any [rule](../procedure/default-rules.md) that sets its time limit follows in brackets.
-Amounts are in fen and times are ISO 8601.
+This page lists every kind of entry in the [public log](log-format.md), by the package that writes it.
+`scripts/disclosures.py` generates it from the code.
+
+- **Entry** gives the kind's code and its name in both languages. The code links to the JSON schema of its facts, in
+  which amounts are in fen and times are ISO 8601.
+- **Action** says what causes the entry, and what it publishes.
+- **Default limit** is the notice period or time limit that goes with the entry, and the
+  [rule](../procedure/default-rules.md) that sets it. **Every one of these defaults is ours, and none is official
+  guidance**: Shenzhen's guidance of 2015–2016 gave us only the caps, the quorum and the majority. The limits in force
+  are in each batch's notice C1.
+
+Each entry is a page at `/disclosures/<log>/<index>`. Add `.json` for its [machine form](log-format.md#disclosures), or
+`.pdf` to print it.
 """
+COLUMNS = "| Entry | Action | Default limit (ours) |\n|---|---|---|\n"
 _PART = {"part": {"type": "string", "pattern": "^(person|said)-[0-9]+$"}}
 TEXT = {
     "oneOf": [
@@ -55,16 +65,39 @@ def pages() -> dict[Path, str]:
     """Return the generated Markdown by path."""
     from micro_projects.registry import modules, package_of
 
+    translations = english()
     sections = (
-        f"\n## {package_of(module.__name__)}\n\n" + ",\n".join(map(link_schema, module.KINDS)) + "\n"
+        f"\n## {package_of(module.__name__)}\n\n{COLUMNS}"
+        + "".join(format_row(kind, translations) for kind in module.KINDS)
         for module in modules("disclosures")
     )
     return {DOCS / "reference" / "disclosures.md": HEAD + "".join(sections)}
 
 
-def link_schema(kind: DisclosureKind) -> str:
-    rule = f" (`{kind.days}`)" if kind.days else ""
-    return f"[`{kind.code}`](../schemas/{kind.code}.json){rule}"
+def format_row(kind: DisclosureKind, translations: Mapping[str, str]) -> str:
+    link = f"[`{kind.code}`](../schemas/{kind.code}.json)"
+    name = f"**{kind.name}** {translate(kind.name, translations)}"
+    limit = describe_limit(kind.days) if kind.days else ""
+    return f"| {link}<br>{name} | {translate(kind.says, translations)} | {limit} |\n"
+
+
+def describe_limit(key: str) -> str:
+    """Return the default of a rule such as ``pay_days`` or ``notice_days.D1``, with its unit."""
+    from micro_projects.cycles.presets import build_ruleset
+    from micro_projects.cycles.ruleset.groups import ENTRIES
+    from micro_projects.cycles.ruleset.rule_spec import DAYS, WORKING_DAYS
+
+    rule, _, part = key.partition(".")
+    default = getattr(build_ruleset(), rule)
+    days = default[part] if part else default
+    unit = {DAYS: "day", WORKING_DAYS: "working day"}[ENTRIES[rule].unit]
+    return f"{days} {unit}{'' if days == 1 else 's'} (`{key}`)"
+
+
+def translate(text: str, translations: Mapping[str, str]) -> str:
+    if text not in translations:
+        sys.exit(f"Add the English of {text} first: scripts/translations.py missing")
+    return translations[text]
 
 
 def schemas() -> dict[Path, str]:
@@ -81,15 +114,15 @@ def schemas() -> dict[Path, str]:
     return generated
 
 
-def complete_schema(stored: dict[str, Any], kind: DisclosureKind, said: Mapping[str, str]) -> dict[str, Any]:
+def complete_schema(
+    stored: dict[str, Any], kind: DisclosureKind, translations: Mapping[str, str]
+) -> dict[str, Any]:
     """Return a kind's schema with an optional property for each of its facts and proposal fields that had none."""
     from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
     from micro_projects.registry import modules
 
     def in_both_languages(text: str) -> str:
-        if text not in said:
-            sys.exit(f"Add the English of {text} first: scripts/translations.py missing")
-        return f"{text} / {said[text]}"
+        return f"{text} / {translate(text, translations)}"
 
     schema = deepcopy(stored) or {
         "$schema": "https://json-schema.org/draft/2020-12/schema",

@@ -121,6 +121,14 @@ def test_generated_disclosure_docs_are_up_to_date() -> None:
     assert {path for path in pages if not path.exists() or path.read_text() != pages[path]} == set(), MAKE
 
 
+@pytest.mark.parametrize(
+    ("key", "limit"),
+    [("notice_days.D1", "5 working days"), ("notice_days.E8", "1 working day"), ("pay_days", "30 days")],
+)
+def test_reference_gives_each_limit_in_the_unit_of_its_rule(key: str, limit: str) -> None:
+    assert disclosures.describe_limit(key) == f"{limit} (`{key}`)"
+
+
 def test_schemas_have_every_declared_fact() -> None:
     assert [path.name for path in disclosures.schemas()] == [], MAKE
 
