@@ -1,9 +1,13 @@
 """What the documentation names exists in the code."""
 
 import re
+from importlib import import_module
 
 import pytest
 
+from micro_projects import registry
+from micro_projects.db.triggers import TRIGGERS
+from micro_projects.extensions import Base
 from support.code import ROOT, files, tracked
 
 DECISIONS = ROOT / "docs" / "decisions"
@@ -44,3 +48,25 @@ def test_modules_named_in_docs_and_comments_exist() -> None:
             if re.fullmatch(r"\w[\w./-]*", name) and name not in ends:
                 gone.append(f"{page}: {name}")
     assert not gone
+
+
+def list_invariant_guards() -> list[tuple[str, str]]:
+    """Return each invariant's cells for the database and for `doctor`."""
+    table = (ROOT / "docs/procedure/invariants.md").read_text().partition("## Triggers and checks")[2]
+    rows = re.findall(r"^\| \d+ \| (.+) \| (.+) \|$", table, re.M)
+    assert len(rows) == 14
+    return rows
+
+
+def test_triggers_and_constraints_named_for_the_invariants_exist() -> None:
+    registry.load_models()
+    constraints = {rule.name for table in Base.metadata.tables.values() for rule in table.constraints}
+    named = {name for cell, _checks in list_invariant_guards() for name in re.findall(r"`(\w+)`", cell)}
+    assert named - TRIGGERS.keys() - constraints == set()
+
+
+def test_doctor_checks_named_for_the_invariants_exist() -> None:
+    for _triggers, cell in list_invariant_guards():
+        for package, names in re.findall(r"`([\w/]+)`: ([^;]+)", cell):
+            module = import_module(f"micro_projects.{package.replace('/', '.')}.integrity")
+            assert set(re.findall(r"`(\w+)`", names)) <= vars(module).keys(), package
