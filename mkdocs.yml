@@ -64,6 +64,7 @@ nav:
       - guides/officer.zh-CN.md
       - guides/auditor.zh-CN.md
       - verify/check-a-notice.zh-CN.md
+      - development/effort.zh-CN.md
       - 三议三公开流程:
           - procedure/index.zh-CN.md
           - procedure/roles.zh-CN.md
@@ -135,6 +136,7 @@ nav:
           - verify/check-a-notice.md
           - verify/verify-a-bundle.md
           - verify/recount.md
+          - verify/recompute-a-vote-check.md
           - verify/witness.md
       - Security:
           - security/threat-model.md
@@ -147,6 +149,8 @@ nav:
       - development/hooks.md
       - development/testing.md
       - development/simulated-years.md
+      - development/effort.md
+      - development/packaging.md
       - development/translation.md
       - development/design-system.md
       - development/library-patches.md

@@ -31,7 +31,7 @@ from support.ballot import stamp_newest_migration
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
 SLIDE = f"{BATCH}-001"
 FIRM = "童乐游乐设备有限公司"
-# As in docs/procedure/simplified.md.
+# As in docs/development/effort.md.
 SUBMISSIONS = {"to approval": 14, "to award": 4, "to settlement": 2}
 
 

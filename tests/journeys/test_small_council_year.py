@@ -39,7 +39,7 @@ pytestmark = [pytest.mark.integration, pytest.mark.not_posted, pytest.mark.essen
 BATCH = f"{PLACE}-2026"
 TEA, STEPS, BENCHES = (f"{BATCH}-00{number}" for number in range(1, 4))
 STAGES = {TEA: "tea party", STEPS: "step repair", BENCHES: "benches"}
-# Submissions and typed fields, as in docs/procedure/simplified.md.
+# Submissions and typed fields, as in docs/development/effort.md.
 EFFORT = {
     "open the year": (8, 4),
     "batch to approval": (14, 9),
