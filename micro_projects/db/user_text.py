@@ -13,7 +13,7 @@ UserText = Annotated[str, mapped_column(info={"user_text": "written"})]
 """Where the text is first stored."""
 UserJson = Annotated[str, mapped_column(info={"user_text": "written", "is_json": True})]
 CopiedText = Annotated[str, mapped_column(info={"user_text": "copied"})]
-"""Where it may be repeated, whole or inside other text. `disclosure.masks.copies` says in which rows."""
+"""Where it may be repeated, whole or inside other text. Its model says whose text that is (`text_copies`)."""
 CopiedJson = Annotated[str, mapped_column(info={"user_text": "copied", "is_json": True})]
 
 

@@ -1,12 +1,14 @@
 """No text column is added without deciding whether hiding must reach it."""
 
 import re
+from collections import defaultdict
+from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
 from sqlalchemy import String
 
-from micro_projects.db import user_text
+from micro_projects.db import text_copies, user_text
 from micro_projects.disclosure.facts.values import get_format
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
@@ -36,6 +38,27 @@ def test_every_text_column_is_masked_or_listed_as_unmasked(app):
     tables = Base.metadata.tables.values()
     unmasked = {f"{table.name}.{column}" for table in tables for column in list_unmasked_columns(table)}
     assert unmasked == listed, f"Declare public text as Mapped[UserText]; add other text to {UNMASKED.name}"
+
+
+def test_every_copied_column_says_what_it_copies(app):
+    declarations = (*text_copies.JOINED_COPIES, *text_copies.MATCHED_COPIES)
+    declared = {str(text_copies.get_column(column)) for copy in declarations for column in copy.columns}
+    columns = [column for table in Base.metadata.tables.values() for column in table.c]
+    copied = {str(column) for column in columns if column.info.get("user_text") == "copied"}
+    assert copied - declared == set(), "Call declare_copy below the model (db/text_copies.py)"
+    assert declared <= {str(column) for column in columns if "user_text" in column.info}
+
+
+def test_every_joined_copy_leads_back_to_a_record_and_never_to_itself(app):
+    sources = defaultdict(set)
+    for copy in text_copies.JOINED_COPIES:
+        table = text_copies.get_column(copy.key).table
+        assert {text_copies.get_column(column).table for column in copy.columns} == {table}
+        sources[table.name].add(text_copies.get_target(copy.key, copy.source).table.name)
+    without_text = {
+        name for name in TopologicalSorter(sources).static_order() if not user_text.list_columns(name)
+    }
+    assert without_text == {"subject"}, "The key names a row that holds no text: give `source`"
 
 
 def test_every_field_of_a_proposal_can_be_hidden(app):

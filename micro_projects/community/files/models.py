@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import CopiedText
 from micro_projects.extensions import Base
@@ -72,6 +73,9 @@ class File(Base):
     @property
     def suffix(self) -> str:
         return SUFFIXES.get(self.media, "jpg")
+
+
+declare_copy(File.alt, File.sealed_alt, key=File.subject_id)
 
 
 never_deleted("file")

@@ -2,10 +2,12 @@
 
 from datetime import datetime
 
-from sqlalchemy import ForeignKey, Index, text
+from sqlalchemy import ColumnElement, ForeignKey, Index, select, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.data_retention.rules import build_is_erased_sql
+from micro_projects.db.text_copies import NeverSent, Original, Titled, declare_copy_where, list_titled_tables
 from micro_projects.db.triggers import add_check_trigger
 from micro_projects.db.user_text import CopiedJson
 from micro_projects.extensions import Base
@@ -66,6 +68,29 @@ class Mailing(Base):
     topic: Mapped[str | None]
     weight: Mapped[int]
     tell_at: Mapped[datetime | None]
+
+
+def _declare_copies(message: type[Notification | Mailing]) -> None:
+    def is_about_family(original: Original) -> ColumnElement[bool]:
+        return message.subject_id.in_(original.family) | message.topic.in_(original.family.values())
+
+    def may_quote(original: Original) -> ColumnElement[bool]:
+        """Match those whose topic may quote the record, and those that were stored without a topic."""
+        titled = select(SubjectRow.code).where(
+            SubjectRow.place_id == original.place_id, SubjectRow.kind.in_(list_titled_tables())
+        )
+        related = message.subject_id.is_(None) & message.topic.is_(None)
+        related |= message.topic.startswith(f"{original.place_code}-") & message.topic.not_in(titled)
+        if not original.is_titled:
+            related |= message.topic.in_(original.owners.values()) | message.subject_id.in_(original.owners)
+        return related
+
+    declare_copy_where(message.facts, where=is_about_family, of=Titled)
+    declare_copy_where(message.facts, where=may_quote, unless=NeverSent, is_shared=True)
+
+
+_declare_copies(Notification)
+_declare_copies(Mailing)
 
 
 class Follow(Base):

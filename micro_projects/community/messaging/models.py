@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import NeverSent, declare_copy_where
 from micro_projects.db.user_text import CopiedJson
 from micro_projects.extensions import Base
 
@@ -45,6 +46,14 @@ class Announcement(Base):
     after: Mapped[int]
     """Id of the last roll entry processed."""
     done: Mapped[bool]
+
+
+declare_copy_where(
+    Announcement.facts,
+    where=lambda original: Announcement.place_id == original.place_id,
+    unless=NeverSent,
+    is_shared=True,
+)
 
 
 class Dispatch(Base):
@@ -97,6 +106,14 @@ class Dispatch(Base):
     """When a receipt confirmed delivery."""
     handed_out_at: Mapped[datetime | None]
     """When a paper slip replaced this failed message."""
+
+
+declare_copy_where(
+    Dispatch.said,
+    where=lambda original: Dispatch.place_id.is_(None) | (Dispatch.place_id == original.place_id),
+    unless=NeverSent,
+    is_shared=True,
+)
 
 
 class ChannelState(Base):

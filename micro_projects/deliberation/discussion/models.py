@@ -6,13 +6,14 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
+from micro_projects.db.text_copies import ReadInCouncil, declare_copy
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.models import HasText
 
 
-class AgendaOpinion(Base):
+class AgendaOpinion(ReadInCouncil, Base):
     """The committee's advisory opinion on a cycle's agenda, or a record that it gave none (P7)."""
 
     __tablename__ = "agenda_opinion"
@@ -42,6 +43,9 @@ class Merge(HasText, Base):
     closed_at: Mapped[datetime | None]
     due_at: Mapped[datetime]
     """Deadline for the authors' answers, after which the scheduler ends the offer."""
+
+
+declare_copy(Merge.title, key=Merge.survivor_id, is_refilled=False)
 
 
 class MergePart(Base):

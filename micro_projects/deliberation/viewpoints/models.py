@@ -11,6 +11,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject, was_assisted
 from micro_projects.db.indexes import limit_column_statistics
+from micro_projects.db.text_copies import NeverSent
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.viewpoints.arguments import models as argument_models
@@ -46,7 +47,7 @@ class Conversation(IsSubject, HasState, Base):
     """The statements' totals, from the first answer until closing; see `sealed_answers`."""
 
 
-class Statement(Base):
+class Statement(NeverSent, Base):
     """A short statement (观点) in a survey. Its text never changes."""
 
     __tablename__ = "statement"

@@ -29,10 +29,6 @@ from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.extensions import Base, db
 
 _TITLE_KEYS = ("title", "name", "about_title", "text_zh", "alt", "sealed_alt")
-_INDEXED = (*copies.TITLED, "variation")
-"""The search index has their text; a variation's is in the summary of its notice."""
-_NEVER_FILLED = ("proposal", "proposal_version", "merge_offer")
-"""A placeholder in these is hashed, or stands for something else."""
 
 
 def hide(cause: str, row: Base, place_id: int, now: datetime, *, held: bool = False) -> None:
@@ -157,8 +153,8 @@ def _apply_mask(mask: Mask) -> None:
     values = copies.read_written(record)
     sought = dict.fromkeys(values, phrases)
     # A location such as "the community centre" is in shared documents for reasons of their own.
-    quoted = {text for column, text in fields if column == "title" or record.table_name not in copies.TITLED}
-    for rows in copies.iter_copy_rows(record, mask.place_id):
+    quoted = {text for column, text in fields if column == "title" or not record.is_titled}
+    for rows in copies.list_copy_rows(record, mask.place_id):
         wanted = quoted if rows.is_shared else phrases
         if wanted and not (rows.is_shared and mask.placeholder == rules.HELD):
             needles = {
@@ -180,7 +176,7 @@ def _apply_mask(mask: Mask) -> None:
 
 def _restore_text(mask: Mask) -> None:
     load_layers(mask).remove(mask)
-    if mask.table_name in copies.TITLED:
+    if queries.get_record(mask).is_titled:
         _fill_later_copies(mask)
     db.session.flush()
     db.session.expire_all()
@@ -196,8 +192,8 @@ def _fill_later_copies(mask: Mask) -> None:
         original = current.get("title" if key in _TITLE_KEYS else key)
         return text.replace(mask.placeholder, original, 1) if original else text
 
-    for rows in copies.iter_copy_rows(queries.get_record(mask), mask.place_id):
-        if rows.is_shared or rows.table_name in _NEVER_FILLED:
+    for rows in copies.list_copy_rows(queries.get_record(mask), mask.place_id):
+        if rows.is_shared or not rows.is_refilled:
             continue
         values = copies.read_copies(rows, [mask.placeholder])
         Layers(values, Sources()).fill(
@@ -209,6 +205,6 @@ def _announce_change(record: Record, at: datetime) -> None:
     """Reload the rows that this session holds, and have the search indexes follow."""
     db.session.flush()
     db.session.expire_all()
-    if record.table_name in _INDEXED:
+    if record.is_titled or record.table_name == "variation":  # its text is in the summary of its notice
         for owner in copies.list_owners(record):
             disclosure_hookspecs.mask_changed.emit(owner.kind, owner.id, at)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Table, and_, bindparam, select, update
 from sqlalchemy.orm import object_mapper
 
-from micro_projects.db import user_text
+from micro_projects.db import text_copies, user_text
 from micro_projects.disclosure.masks import rules
 from micro_projects.extensions import Base, db
 
@@ -23,6 +23,10 @@ class Record(NamedTuple):
     @classmethod
     def of(cls, row: Base) -> Record:
         return cls(row.__tablename__, " ".join(map(str, object_mapper(row).primary_key_from_instance(row))))
+
+    @property
+    def is_titled(self) -> bool:
+        return text_copies.is_titled(self.table_name)
 
     def match(self) -> ColumnElement[bool]:
         """Return the SQL condition that selects the row."""

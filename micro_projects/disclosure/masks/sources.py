@@ -5,8 +5,9 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.text_copies import list_titled_tables
 from micro_projects.disclosure.masks import copies, queries
-from micro_projects.disclosure.masks.cells import Record, get_table
+from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.quotations import Source
 from micro_projects.extensions import db
 
@@ -16,15 +17,14 @@ def load_source(record: Record, place_id: int) -> Source:
     owners = copies.list_owners(record)
     kinds = {owner.kind for owner in owners}
     codes = {owner.code for owner in owners}
-    is_titled = record.table_name in copies.TITLED
+    is_titled, titled_kinds = record.is_titled, list_titled_tables()
     others: set[str] = set()
     if is_titled:
         codes |= copies.list_codes(record)
-        others.update(
-            db.session.scalars(select(get_table("imported_project").c.code).filter_by(place_id=place_id))
-        )
-    if is_titled or kinds & {*copies.TITLED, "partner"}:
-        kinds.update(copies.TITLED)
+        for table in copies.list_ledgers():
+            others.update(db.session.scalars(select(table.c.code).filter_by(place_id=place_id)))
+    if is_titled or kinds & {*titled_kinds, "partner"}:
+        kinds.update(titled_kinds)
     others.update(
         db.session.scalars(
             select(SubjectRow.code).where(SubjectRow.place_id == place_id, SubjectRow.kind.in_(kinds))

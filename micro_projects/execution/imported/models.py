@@ -6,6 +6,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import Attribute, Titled, declare_copy
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.execution.imported.rules import RUNNING, ImportedLine
@@ -13,7 +14,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
 
 
-class ImportedProject(Base):
+class ImportedProject(Titled, Base):
     """A project as an office's ledger described it. None of these values was verified here.
 
     A running one gets a `Project` in an open cycle once a second person confirms its opening balances.
@@ -107,6 +108,16 @@ class ImportedProject(Base):
     def unpaid(self) -> Money:
         """What remained to be paid at the time of the import."""
         return (self.contracted or self.budget) - (self.paid or ZERO)
+
+    @classmethod
+    def get_family_keys(cls) -> tuple[Attribute, Attribute]:
+        return cls.subject_id, cls.project_id
+
+
+# The batch and the contractor only may quote the project. Hiding the line leaves them, but a private number is masked.
+declare_copy(
+    ImportedProject.title, ImportedProject.batch, ImportedProject.contractor, key=ImportedProject.project_id
+)
 
 
 never_deleted("imported_project")

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
+from micro_projects.db.text_copies import Attribute, Titled, declare_copy
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.log.models import build_not_released_sql
@@ -15,7 +16,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
 
-class Project(IsSubject, HasState, Base):
+class Project(IsSubject, HasState, Titled, Base):
     """An approved proposal being delivered (项目). It has the same code as the proposal."""
 
     __tablename__ = "project"
@@ -94,6 +95,13 @@ class Project(IsSubject, HasState, Base):
     def is_imported(self) -> bool:
         """Whether the project began elsewhere, so that its earlier steps were not disclosed here."""
         return self.proposal_id is None
+
+    @classmethod
+    def get_family_keys(cls) -> tuple[Attribute, Attribute]:
+        return cls.id, cls.proposal_id
+
+
+declare_copy(Project.title, Project.location, key=Project.id)
 
 
 IS_RUNNING = Project.state.not_in(MACHINE.finals) & ~(

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
+from micro_projects.db.text_copies import ReadInCouncil
 from micro_projects.db.triggers import append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
@@ -55,7 +56,7 @@ class PartnerOffer(Base):
     withdrawn_at: Mapped[datetime | None]
 
 
-class Need(IsSubject, HasState, Base):
+class Need(IsSubject, HasState, ReadInCouncil, Base):
     """A resident's need (需求), such as ``FT-LH-N1``. Once listed (服务项目), partners can claim it."""
 
     __tablename__ = "need"

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.expressions import build_in_condition
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
@@ -102,6 +103,9 @@ class ServiceRequest(IsSubject, HasState, Base):
     def home(self) -> str:
         """The area path of the request's community, even if it lies in a grid."""
         return self.path if self.grid_id is None else f"{self.path.rstrip('/').rpartition('/')[0]}/"
+
+
+declare_copy(ServiceRequest.about_title, key=ServiceRequest.about_id)
 
 
 class ServiceRequestEvent(Base):

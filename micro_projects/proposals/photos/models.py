@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import declare_part
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
@@ -17,6 +18,9 @@ class ProposalPhoto(Base):
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), unique=True)
     removed_at: Mapped[datetime | None]
+
+
+declare_part(ProposalPhoto.proposal_id)
 
 
 never_deleted("proposal_photo")

@@ -20,6 +20,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
 from micro_projects.db.indexes import index_not_null, index_where
+from micro_projects.db.text_copies import Attribute, ReadInCouncil, Titled, declare_copy, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import Correction, build_fixed_sql, correct_only
@@ -40,7 +41,7 @@ _OPINION = sql.table("opinion", *map(sql.column, ("proposal_id", "kind", "at", "
 """By name, since its model belongs to a higher package."""
 
 
-class Proposal(IsSubject, HasState, Base):
+class Proposal(IsSubject, HasState, Titled, Base):
     """A proposal (提案). Its text is stored in `ProposalVersion`; the newest version is current."""
 
     __tablename__ = "proposal"
@@ -115,6 +116,14 @@ class Proposal(IsSubject, HasState, Base):
         office = "工作人员" if sole_community.get().standalone else "居委会"  # zh only
         return f"{self.title}（{office}提案）" if self.by_committee else self.title  # zh only
 
+    @classmethod
+    def get_family_keys(cls) -> tuple[Attribute, Attribute]:
+        return cls.id, cls.carried_from_id
+
+
+# A placeholder in a proposal or its versions is hashed, or stands for something else.
+declare_copy(Proposal.title, key=Proposal.id, is_refilled=False)
+
 
 class HasText:
     """Mixin that adds a column for each field of a proposal's `Text`."""
@@ -154,6 +163,10 @@ class ProposalVersion(HasText, Base):
     is_corrected: Mapped[bool | None] = column_property(
         redacted_columns.select_by_id(SubjectRow.is_corrected, proposal_id)
     )
+
+
+declare_part(ProposalVersion.proposal_id)
+declare_copy(ProposalVersion.title, key=ProposalVersion.proposal_id, is_refilled=False)
 
 
 class ProposalDraft(HasText, Base):
@@ -249,7 +262,7 @@ class Screening(Base):
     """The simplified procedure also files the reason as the feasibility opinion, and it is hidden with that."""
 
 
-class ScreeningAppeal(Base):
+class ScreeningAppeal(ReadInCouncil, Base):
     """The one appeal of a screened-out author to the council (P4)."""
 
     __tablename__ = "screening_appeal"

@@ -2,11 +2,12 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, or_
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where
+from micro_projects.db.text_copies import Titled, declare_copy_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
@@ -102,6 +103,13 @@ class AuditItem(Base):
     code: Mapped[str]
     title: Mapped[CopiedText]
     url: Mapped[str]
+
+
+declare_copy_where(
+    AuditItem.title,
+    where=lambda original: or_(*map(AuditItem.code.startswith, original.family.values())),
+    of=Titled,
+)
 
 
 class AuditPaper(Base):

@@ -5,6 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.disclosure.redactions import redacted_columns
@@ -14,6 +15,7 @@ from micro_projects.execution.on_screen.debts.models import Repayment
 from micro_projects.execution.on_screen.payments.models import AdvanceOwed, PaymentRequest
 from micro_projects.execution.on_screen.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.on_screen.settlement.models import Settlement
+from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
@@ -126,6 +128,10 @@ class PastProject(Base):
     def spent(self) -> Money:
         """The real cost of the work: `cost` less unearned advances."""
         return (self.cost if self.reimbursed is None else self.reimbursed) - (self.owed_back or ZERO)
+
+
+declare_copy(PastProject.title, PastProject.wish, key=PastProject.project_id)
+declare_copy(PastProject.maintainer, key=PastProject.project_id, source=Paper.project_id)
 
 
 class PastTerm(Base):

@@ -18,8 +18,10 @@ from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where, limit_column_statistics
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedJson, CopiedText
+from micro_projects.deliberation.council.sessions.models import AGENDA_TEXTS, AgendaItem
 from micro_projects.disclosure.corrections.models import Correction, corrects_price
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -196,6 +198,11 @@ class RoundProject(Base):
         return self.corrected_title or self.title
 
 
+declare_copy(RoundProject.title, key=RoundProject.proposal_id)
+# A meeting that takes up a round names its options. The council's package cannot see rounds, so this stands here.
+declare_copy(*AGENDA_TEXTS, key=AgendaItem.subject_id, source=RoundProject.round_id, is_shared=True)
+
+
 class RoundVoter(Base):
     """A row of the frozen roll: an entry that has a vote in the round."""
 
@@ -324,6 +331,9 @@ class Allocation(Base):
         .correlate_except(WinnerMargin)
     )
     """Whether the vote check bars the adoption of this winner."""
+
+
+declare_copy(Allocation.explanation, key=Allocation.project_id)
 
 
 FINAL_COST = func.coalesce(

@@ -5,10 +5,12 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import CopiedJson, UserText
 from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
+from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
@@ -44,6 +46,9 @@ class Minutes(Base):
         .where(PaperRecord.session_id == session_id, PaperRecord.confirmed)
         .correlate_except(PaperRecord)
     )
+
+
+declare_copy(Minutes.paragraphs, key=Minutes.session_id, source=AgendaItem.session_id, is_shared=True)
 
 
 class Signer(Base):
@@ -104,6 +109,9 @@ class Suggestion(Base):
     note_told: Mapped[str] = column_property(
         redacted_columns.redact_column(note, "session", session_id, "session.minutes", "said")
     )
+
+
+declare_copy(Suggestion.text, key=Suggestion.session_id, source=AgendaItem.session_id, is_shared=True)
 
 
 for table in ("minutes", "minutes_suggestion"):

@@ -7,6 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.text_copies import ReadInCouncil, declare_copy
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserJson
 from micro_projects.deliberation.council.motions import vote_rules
@@ -15,7 +16,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 
-class Motion(HasState, Base):
+class Motion(HasState, ReadInCouncil, Base):
     """A motion (动议) has its text fixed once seconded, and its votes counted at the declaration."""
 
     __tablename__ = "motion"
@@ -88,6 +89,9 @@ class Motion(HasState, Base):
         if choices := list(self.corrected_choices.values()):
             return choices.count("yes"), choices.count("no"), choices.count("abstain")
         return self.ayes or 0, self.noes or 0, self.abstentions or 0
+
+
+declare_copy(Motion.text_facts, key=Motion.item_id)
 
 
 class CouncilVote(Base):

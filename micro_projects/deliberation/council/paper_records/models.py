@@ -6,9 +6,11 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.community.files.models import File
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, build_uncorrected_sql, never_deleted
 from micro_projects.db.user_text import CopiedJson
 from micro_projects.deliberation.council.paper_records.rules import Proceedings
+from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.extensions import Base
 
 
@@ -57,6 +59,15 @@ class PaperRecord(Base):
     def may_be_reviewed_by(self, person_id: int) -> bool:
         """Return whether the person attended and did not enter the record."""
         return person_id != self.entered_by and person_id in self.proceedings.attendance
+
+
+declare_copy(
+    PaperRecord.proceedings_json,
+    PaperRecord.results_json,
+    key=PaperRecord.session_id,
+    source=AgendaItem.session_id,
+    is_shared=True,
+)
 
 
 _ENTERED = "session_id started_at ended_at proceedings_json results_json entered_by entered_at".split()

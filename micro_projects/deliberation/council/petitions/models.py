@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.text_copies import ReadInCouncil
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.council.sessions.rules import REQUIREMENT
@@ -14,7 +15,7 @@ from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
-class Petition(HasState, Base):
+class Petition(HasState, ReadInCouncil, Base):
     """A petition (开会要求) by members or residents to convene a session on a topic."""
 
     __tablename__ = "requirement"

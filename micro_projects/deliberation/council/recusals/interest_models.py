@@ -5,6 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.text_copies import ReadInCouncil
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.log.models import LogEntry
@@ -12,7 +13,7 @@ from micro_projects.disclosure.redactions import redacted_columns
 from micro_projects.extensions import Base
 
 
-class Interest(Base):
+class Interest(ReadInCouncil, Base):
     """One declared interest and its period. A change ends this row and adds a new one."""
 
     __tablename__ = "interest"

@@ -1,10 +1,11 @@
-"""Tables for sessions, agenda items, attendance and quorum checks. Also imports the council's other models."""
+"""Tables for sessions, agenda items, attendance and quorum checks."""
 
 from datetime import date, datetime
 from fractions import Fraction
 
 from sqlalchemy import (
     CheckConstraint,
+    ColumnElement,
     ForeignKey,
     Index,
     ScalarSelect,
@@ -19,16 +20,10 @@ from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject, SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.text_copies import Original, ReadInCouncil, declare_copy, declare_copy_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedJson, CopiedText
-from micro_projects.deliberation.council.apologies import models as apology_models
-from micro_projects.deliberation.council.committee import models as committee_models
-from micro_projects.deliberation.council.live import models as live_models
-from micro_projects.deliberation.council.minutes import models as minutes_models
 from micro_projects.deliberation.council.motions.models import CouncilVote, Motion, RollPass
-from micro_projects.deliberation.council.observers import models as observer_models
-from micro_projects.deliberation.council.petitions import models as petition_models
-from micro_projects.deliberation.council.recusals import interest_models
 from micro_projects.deliberation.council.recusals.models import Challenge, Recusal
 from micro_projects.deliberation.council.seats.models import CouncilMember
 from micro_projects.deliberation.council.secret_votes.models import (
@@ -38,7 +33,6 @@ from micro_projects.deliberation.council.secret_votes.models import (
     SecretVote,
 )
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.speeches import models as speech_models
 from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.rules import VOTED_PRICE
 from micro_projects.disclosure.departures.rules import ENTRY_KIND
@@ -58,14 +52,6 @@ __all__ = [
     "SecretMark",
     "SecretSlip",
     "SecretVote",
-    "apology_models",
-    "committee_models",
-    "interest_models",
-    "live_models",
-    "minutes_models",
-    "observer_models",
-    "petition_models",
-    "speech_models",
 ]
 
 
@@ -213,6 +199,19 @@ class AgendaItem(HasState, Base):
         )
         .correlate_except(Correction)
     )
+
+
+def _may_read_out(original: Original) -> ColumnElement[bool]:
+    row = original.row
+    if about_id := row.get("proposal_id") or row.get("project_id"):
+        return AgendaItem.subject_id.in_([about_id])
+    sessions = select(SubjectRow.id).filter_by(kind=CouncilSession.KIND, place_id=original.place_id)
+    return AgendaItem.session_id.in_([row["session_id"]] if row.get("session_id") else sessions)
+
+
+AGENDA_TEXTS = (AgendaItem.title_facts, AgendaItem.text_facts, AgendaItem.text_zh)
+declare_copy(*AGENDA_TEXTS, key=AgendaItem.subject_id)
+declare_copy_where(*AGENDA_TEXTS, where=_may_read_out, of=ReadInCouncil, is_shared=True)
 
 
 class Attendance(Base):

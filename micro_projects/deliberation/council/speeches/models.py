@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import NeverSent, ReadInCouncil
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
@@ -13,7 +14,7 @@ _SPEAKING = "given_at IS NOT NULL AND ended_at IS NULL AND paused_at IS NULL"
 _OPEN = "ended_at IS NULL AND withdrawn_at IS NULL"
 
 
-class Speech(Base):
+class Speech(ReadInCouncil, NeverSent, Base):
     """A request to speak, which is either granted and ended, or withdrawn. It cannot outlast its agenda item.
 
     A point of order pauses the current speech and its timer. It normally ends with the chair's ruling, but has none

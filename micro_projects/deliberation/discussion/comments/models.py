@@ -5,12 +5,13 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import NeverSent, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.extensions import Base
 
 
-class Comment(Base):
+class Comment(NeverSent, Base):
     """A resident's comment (评论) on a version of a proposal, or a reply to one. The text is in `CommentText`."""
 
     __tablename__ = "comment"
@@ -50,6 +51,9 @@ class CommentText(Base):
     correction: Mapped[bool]
     """Whether this edition came over ten minutes after the comment, so that the previous text stays visible."""
     at: Mapped[datetime]
+
+
+declare_part(CommentText.comment_id)
 
 
 append_only("comment")

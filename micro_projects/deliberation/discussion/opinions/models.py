@@ -5,6 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.text_copies import ReadInCouncil, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
@@ -13,7 +14,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 
-class Opinion(Base):
+class Opinion(ReadInCouncil, Base):
     """A later opinion of the same kind supersedes it; a new proposal version needs new opinions."""
 
     __tablename__ = "opinion"
@@ -88,6 +89,9 @@ class OpinionFile(Base):
 
     opinion_id: Mapped[int] = mapped_column(ForeignKey("opinion.id"), primary_key=True)
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
+
+
+declare_part(OpinionFile.opinion_id)
 
 
 correct_only(

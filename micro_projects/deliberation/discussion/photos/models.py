@@ -3,7 +3,10 @@
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import declare_part
 from micro_projects.db.triggers import append_only
+from micro_projects.deliberation.discussion.comments.models import Comment
+from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.extensions import Base
 
 
@@ -17,6 +20,10 @@ class ContributionPhoto(Base):
     said_id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     """Id of the comment or question."""
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), unique=True)
+
+
+declare_part(ContributionPhoto.said_id, Comment.id, ContributionPhoto.kind == "comment")
+declare_part(ContributionPhoto.said_id, Question.id, ContributionPhoto.kind == "question")
 
 
 append_only("said_photo")

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, exists, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import SubjectRow, was_assisted
+from micro_projects.db.text_copies import NeverSent
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.discussion.questions.rules import RECORD_KIND
@@ -14,7 +15,7 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.extensions import Base
 
 
-class Question(Base):
+class Question(NeverSent, Base):
     """A question (提问) about a proposal. It is shown as unanswered until answered, and as late after `answer_by`."""
 
     __tablename__ = "question"
@@ -59,7 +60,7 @@ class Question(Base):
     """The effective deadline. It restarts if the question was hidden or held before `due_at` and then shown."""
 
 
-class Answer(Base):
+class Answer(NeverSent, Base):
     """The one public answer to a question (答复)."""
 
     __tablename__ = "answer"

@@ -5,6 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.text_copies import declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
@@ -104,6 +105,9 @@ class VisitPhoto(Base):
 
     visit_id: Mapped[int] = mapped_column(ForeignKey("site_visit_report.visit_id"), primary_key=True)
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
+
+
+declare_part(VisitPhoto.visit_id)
 
 
 class VisitCancelled(Base):

@@ -6,13 +6,14 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import was_assisted
+from micro_projects.db.text_copies import NeverSent, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.extensions import Base
 
 
-class Argument(Base):
+class Argument(NeverSent, Base):
     """A short argument for or against a proposal. It is never edited."""
 
     __tablename__ = "argument"
@@ -40,6 +41,9 @@ class Argument(Base):
         .correlate_except(Comment)
     )
     """Whether a worker entered it in the resident's name."""
+
+
+declare_part(Argument.comment_id)
 
 
 class ArgumentMark(Base):

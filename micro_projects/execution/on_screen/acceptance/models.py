@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstra
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.text_copies import NeverSent
 from micro_projects.db.triggers import (
     add_check_trigger,
     append_only,
@@ -134,7 +135,7 @@ class CheckItemEvent(Base):
     """Why the item does not apply, as published in the acceptance notice."""
 
 
-class Impression(Base):
+class Impression(NeverSent, Base):
     """A resident's feedback on the finished work in use (使用感受). It is not a vote."""
 
     __tablename__ = "impression"

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, fal
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.text_copies import ReadInCouncil
 from micro_projects.db.triggers import (
     add_check_trigger,
     build_uncorrected_sql,
@@ -68,7 +69,7 @@ class Contract(Base):
     ended_reason: Mapped[str | None]
 
 
-class Variation(HasState, Base):
+class Variation(HasState, ReadInCouncil, Base):
     """A variation (变更): a change to a project's price, scope or schedule."""
 
     __tablename__ = "variation"

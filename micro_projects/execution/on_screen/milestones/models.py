@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.text_copies import declare_part
 from micro_projects.db.triggers import (
     add_check_trigger,
     append_only,
@@ -39,6 +40,9 @@ class EvidenceFile(Base):
     lat: Mapped[int | None]
     withdrawn_at: Mapped[datetime | None]
     """When it was removed from the draft, or replaced by a correction."""
+
+
+declare_part(EvidenceFile.evidence_id)
 
 
 class Milestone(HasState, Base):

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, exi
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.disclosure.redactions import redacted_columns
@@ -57,6 +58,9 @@ class Procurement(Base):
     @property
     def awaits_opening(self) -> bool:
         return self.opened_at is None and self.void_at is None
+
+
+declare_copy(Procurement.text, key=Procurement.project_id)
 
 
 class ProcurementFile(Base):

@@ -5,9 +5,11 @@ from datetime import date
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.text_copies import declare_copy
 from micro_projects.db.triggers import add_check_trigger, build_uncorrected_sql, never_deleted
 from micro_projects.db.user_text import CopiedText
 from micro_projects.disclosure.redactions import redacted_columns
+from micro_projects.execution.activities.models import Activity
 from micro_projects.extensions import Base
 
 
@@ -28,6 +30,10 @@ class DeliveryLine(Base):
     title_told: Mapped[str] = column_property(
         redacted_columns.redact_column(title, "project", project_id, "project.delivered", "said")
     )
+
+
+declare_copy(DeliveryLine.title, key=DeliveryLine.project_id)
+declare_copy(DeliveryLine.title, key=DeliveryLine.project_id, source=Activity.project_id)
 
 
 never_deleted("delivery_line")

@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
+from micro_projects.db.text_copies import declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import build_fixed_sql
@@ -161,6 +162,9 @@ class FindingAttachment(Base):
     finding_id: Mapped[int] = mapped_column(ForeignKey("finding.id"), index=True)
     answer: Mapped[int]
     """The answer's number, or 0 for the finding itself."""
+
+
+declare_part(FindingAttachment.finding_id)
 
 
 class FindingReview(Base):

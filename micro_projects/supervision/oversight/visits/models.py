@@ -5,6 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.text_copies import declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
@@ -69,6 +70,9 @@ class InspectionPhoto(Base):
 
     inspection_id: Mapped[int] = mapped_column(ForeignKey("inspection.id"), primary_key=True)
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
+
+
+declare_part(InspectionPhoto.inspection_id)
 
 
 for table in ("inspection_item", "inspection_photo"):
