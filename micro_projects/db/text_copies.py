@@ -7,7 +7,7 @@ they may quote it, and only the wording that is found there is masked.
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 from sqlalchemy import Column, ColumnElement, true
 from sqlalchemy.orm import InstrumentedAttribute
@@ -35,6 +35,13 @@ class ReadInCouncil:
 
 class NeverSent:
     """A post that notifications link to without quoting it."""
+
+
+class CorrectedInPlace:
+    """A post whose row is rewritten by corrections. Their entries in the log repeat its old and new text."""
+
+    CORRECTED_AS: ClassVar[tuple[str, ...]]
+    """The `kind` of each such `Correctable`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +128,11 @@ def get_model(table_name: str) -> type[Any]:
 
 def is_titled(table_name: str) -> bool:
     return issubclass(get_model(table_name), Titled)
+
+
+def get_correction_kinds(table_name: str) -> tuple[str, ...]:
+    model = get_model(table_name)
+    return model.CORRECTED_AS if issubclass(model, CorrectedInPlace) else ()
 
 
 def list_titled_tables() -> list[str]:

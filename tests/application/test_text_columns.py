@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import String
 
 from micro_projects.db import text_copies, user_text
+from micro_projects.disclosure.corrections.rows import RowRecord
 from micro_projects.disclosure.facts.values import get_format
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
@@ -17,6 +18,15 @@ from support.valid_rows import checks
 pytestmark = pytest.mark.fast
 
 UNMASKED = Path(__file__).with_name("unmasked_columns.txt")
+CORRECTIONS_OF_NO_POST = {
+    "decision",
+    "explanation",
+    "instalment",
+    "leaving_reason",
+    "promise",
+    "risk",
+    "void_reason",
+}
 IDENTIFIER = re.compile(r"(^|_)(hash|token|code|key|state|kind|role|path|url|office|channel)$")
 
 
@@ -59,6 +69,15 @@ def test_every_joined_copy_leads_back_to_a_record_and_never_to_itself(app):
         name for name in TopologicalSorter(sources).static_order() if not user_text.list_columns(name)
     }
     assert without_text == {"subject"}, "The key names a row that holds no text: give `source`"
+
+
+def test_posts_name_kinds_of_correction_that_rewrite_rows(app):
+    records = [RowRecord]
+    for record in records:
+        records += record.__subclasses__()
+    named = {kind for model in text_copies.CorrectedInPlace.__subclasses__() for kind in model.CORRECTED_AS}
+    others = {record.kind for record in records if hasattr(record, "kind")} ^ named
+    assert others == CORRECTIONS_OF_NO_POST, "If it rewrites a post, add it to that model's CORRECTED_AS"
 
 
 def test_every_field_of_a_proposal_can_be_hidden(app):

@@ -54,6 +54,11 @@ class EntryTexts:
         """The entry that first published these parts."""
         return self.replaces.first if self.replaces else self
 
+    @property
+    def corrected_kind(self) -> str | None:
+        """The kind of record that it corrects, if any."""
+        return self.first.facts.get("corrected_record")
+
     def get_part_name(self, name: str) -> str:
         """Return the name under which this entry stores a text."""
         return rules.COPY + name if self.entry.kind == rules.REPLACEMENT else name
@@ -61,10 +66,8 @@ class EntryTexts:
     def list_foreign_parts(self, source: Source) -> dict[str, bool]:
         """Return which parts belong to other records."""
         foreign = source.list_foreign_parts(self.first.facts, self.entry.subject_code or "")
-        # Only notices and minutes quote posts: one that imitates a receipt must not blank its history.
-        corrected = self.first.facts.get("corrected_record")
-        is_own = (corrected, source.table_name) == ("update", "inspection")
-        may_quote = source.is_titled or is_own or corrected in ("notice", "minutes")
+        # No other correction quotes a post: one that imitates a receipt must not blank that receipt's history.
+        may_quote = source.is_titled or self.corrected_kind in ("notice", "minutes", *source.corrected_as)
         for change in self.list_changes():
             if not may_quote or source.is_foreign_field(
                 change.field, self.first.bodies.get(change.about, "")

@@ -35,6 +35,8 @@ class Source:
     own_title: str | None = None
     """A post's title, unless it only repeats its project's."""
     number: int | None = None
+    corrected_as: tuple[str, ...] = ()
+    """The kinds of correction that rewrite its row."""
 
     def is_foreign(self, key: str, facts: Mapping[str, Any], is_foreign: bool) -> bool:
         """Return whether facts are another record's. Those that name none follow `is_foreign`, their parent's."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.db.text_copies import list_titled_tables
+from micro_projects.db.text_copies import get_correction_kinds, list_titled_tables
 from micro_projects.disclosure.masks import copies, queries
 from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.quotations import Source
@@ -43,6 +43,7 @@ def load_source(record: Record, place_id: int) -> Source:
         texts=frozenset(text for _column, text in fields),
         own_title=title,
         number=record.load().get("number"),
+        corrected_as=get_correction_kinds(record.table_name),
     )
 
 

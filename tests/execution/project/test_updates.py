@@ -109,6 +109,7 @@ def test_wrong_update_is_corrected_or_hidden_with_its_copy_in_the_monthly_notice
     for url in (*pages, "/pass-on/week/FT-LH", f"/corrections/{code}"):
         text = forms.read(url).text
         assert "已经进场放线" not in text, url
+        assert REASON not in text, url
     assert "已开始实施" not in forms.read(pages[0]).text
     assert findings() == []
 

@@ -7,12 +7,14 @@ import pytest
 from docx import Document
 from sqlalchemy import select
 
+from builders.markers import find_stored
 from builders.pictures import PDF
 from builders.visitors import Visits
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.extensions import db
 from micro_projects.reports.dossier.inspections import describe_inspections
+from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.outside import queries
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
@@ -145,4 +147,28 @@ def test_a_mistyped_notice_is_corrected_and_withdrawn_with_a_second_person(works
     visits.sends("finance", f"/corrections/{works.code}/2", choice="confirm")
     assert "已撤回" in visits.opens("", finding).text
     assert OFFICE not in visits.opens("", f"/projects/{works.code}").text
+    assert not findings()
+
+
+@pytest.mark.parametrize("result", ["remarks", "rectify"])
+def test_hiding_reaches_both_wordings_of_a_corrected_inspection(works, visits, result):
+    url = enter(works, visits, result=result, text="老刘私分了三箱物资", projects=works.project.id)
+    visits.presses("finance", url, "/confirm")
+    history = f"/corrections/{works.code}"
+    values = {"new-text": "老刘私分了五箱物资"}
+    visits.presses("worker1", f"{history}/outside_inspection/1", "/1", reason="抄错了", **values)
+    visits.sends("finance", f"{history}/1", choice="confirm")
+    assert visits.opens("", history).text.count("老刘私分") == 2
+
+    with begin_write() as now:
+        inspection = queries.get_inspection("FT-LH-J1").inspection
+        post = db.session.scalar(select(Finding)) or inspection
+        mask_actions.hide("test", post, inspection.place_id, now)
+    assert [path for path in (history, url) if "老刘私分" in visits.opens("", path).text] == []
+    assert not any("老刘私分".encode() in part.shown_body for part in db.session.scalars(select(ContentPart)))
+    assert find_stored("老刘私分") == {"content_part.body"}
+
+    with begin_write():
+        mask_actions.lift("test")
+    assert visits.opens("", history).text.count("老刘私分") == 2
     assert not findings()

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.text_copies import ReadInCouncil, declare_part
+from micro_projects.db.text_copies import CorrectedInPlace, ReadInCouncil, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
@@ -14,7 +14,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 
-class Opinion(ReadInCouncil, Base):
+class Opinion(ReadInCouncil, CorrectedInPlace, Base):
     """A later opinion of the same kind supersedes it; a new proposal version needs new opinions."""
 
     __tablename__ = "opinion"
@@ -32,6 +32,7 @@ class Opinion(ReadInCouncil, Base):
             name="capacity",
         ),
     )
+    CORRECTED_AS = ("opinion", "screening")
 
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.text_copies import declare_part
+from micro_projects.db.text_copies import CorrectedInPlace, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
@@ -13,7 +13,7 @@ from micro_projects.extensions import Base
 from micro_projects.web.formatting import ZONE
 
 
-class SiteVisit(Base):
+class SiteVisit(CorrectedInPlace, Base):
     """A site visit as announced, or as recorded afterwards. Its outcome is in `VisitReport` or `VisitCancelled`."""
 
     __tablename__ = "site_visit"
@@ -22,6 +22,7 @@ class SiteVisit(Base):
         CheckConstraint("report_due_at > starts_at", name="times"),
         CheckConstraint("meeting <> '' AND leader <> ''", name="said"),
     )
+    CORRECTED_AS = ("visit",)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token: Mapped[str] = mapped_column(unique=True)
@@ -70,11 +71,12 @@ class VisitJoin(Base):
     left_at: Mapped[datetime | None]
 
 
-class VisitReport(Base):
+class VisitReport(CorrectedInPlace, Base):
     """The published findings of a site visit, written once."""
 
     __tablename__ = "site_visit_report"
     __table_args__ = (CheckConstraint("found <> ''", name="said"),)
+    CORRECTED_AS = ("visit",)
 
     visit_id: Mapped[int] = mapped_column(ForeignKey("site_visit.id"), primary_key=True)
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))

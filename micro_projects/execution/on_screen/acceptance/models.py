@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstra
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.audit_trail.models import HasState
-from micro_projects.db.text_copies import NeverSent
+from micro_projects.db.text_copies import CorrectedInPlace, NeverSent
 from micro_projects.db.triggers import (
     add_check_trigger,
     append_only,
@@ -90,7 +90,7 @@ class CheckItem(HasState, Base):
     """The end of the day on which it was really last rectified, if that was before this was reported."""
 
 
-class CheckItemEvent(Base):
+class CheckItemEvent(CorrectedInPlace, Base):
     """A history entry of a checklist item: an inspection result or the contractor's rectification."""
 
     __tablename__ = "check_turn"
@@ -98,6 +98,7 @@ class CheckItemEvent(Base):
         CheckConstraint("kind IN ('passed','not_applicable','failed','answered')", name="kind"),
         CheckConstraint("kind NOT IN ('failed','answered') OR text <> ''", name="said"),
     )
+    CORRECTED_AS = ("fault",)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     item_id: Mapped[int] = mapped_column(ForeignKey("check_item.id"), index=True)

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import HasState, IsSubject
-from micro_projects.db.text_copies import declare_part
+from micro_projects.db.text_copies import CorrectedInPlace, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import build_fixed_sql
@@ -20,7 +20,7 @@ from micro_projects.supervision.oversight.rules import HOLDS_EACH
 from micro_projects.web.formatting import ZONE
 
 
-class Finding(IsSubject, HasState, Base):
+class Finding(IsSubject, HasState, CorrectedInPlace, Base):
     """An issue (发现事项) that needs a written answer, raised on the site or in an outside notice to rectify."""
 
     __tablename__ = "finding"
@@ -34,6 +34,7 @@ class Finding(IsSubject, HasState, Base):
         Index("ix_finding_state_due_at", "state", "due_at"),
     )
     KIND = "finding"
+    CORRECTED_AS = ("finding", "outside_inspection")
 
     about_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
     about_kind: Mapped[str] = mapped_column()

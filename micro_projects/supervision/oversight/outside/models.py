@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.db.text_copies import CorrectedInPlace
 from micro_projects.db.triggers import add_check_trigger
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import build_fixed_sql
@@ -14,7 +15,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.subject import Subject
 
 
-class OutsideInspection(Base):
+class OutsideInspection(CorrectedInPlace, Base):
     """An office's inspection (上级检查), as one person copied it and another compared it with its scans."""
 
     __tablename__ = "outside_inspection"
@@ -24,6 +25,7 @@ class OutsideInspection(Base):
         CheckConstraint("confirmed_by <> entered_by", name="two_people"),
         CheckConstraint("(confirmed_by IS NULL) = (confirmed_at IS NULL)", name="confirmed"),
     )
+    CORRECTED_AS = ("outside_inspection",)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))

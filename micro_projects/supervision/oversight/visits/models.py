@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.text_copies import declare_part
+from micro_projects.db.text_copies import CorrectedInPlace, declare_part
 from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.db.user_text import UserText
 from micro_projects.disclosure.corrections.models import correct_only
@@ -15,11 +15,12 @@ from micro_projects.execution.project.updates.rules import STATUSES
 from micro_projects.extensions import Base
 
 
-class Inspection(Base):
+class Inspection(CorrectedInPlace, Base):
     """A supervisor's site visit (查看), or an update: one sentence, perhaps with a photo."""
 
     __tablename__ = "inspection"
     __table_args__ = (UniqueConstraint("project_id", "number"),)
+    CORRECTED_AS = ("update",)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
