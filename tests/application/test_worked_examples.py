@@ -68,8 +68,8 @@ def test_worked_project_shows_its_balance_after_each_paper(page):
     for fact in PAVILION:
         balance = add_up(PAVILION, fact.day).balances[1]
         figures = (balance.agreed, balance.invoiced, balance.paid, balance.retained, balance.owed)
-        rows.append((str(fact.day), " | ".join(f"{figure.fen // 100:,}" for figure in figures)))
-    assert re.findall(r"^\| (\d{4}-\d\d-\d\d) \| [^|]+ \| (.+) \|$", read_page(page), re.M) == rows
+        rows.append(" | ".join(f"{figure.fen // 100:,}" for figure in figures))
+    assert re.findall(r"^\| \d\. [^|]+ \| (.+) \|$", read_page(page), re.M) == rows
 
 
 def test_worked_project_lacks_an_invoice_only_from_delivery_to_the_last_payment():
