@@ -2,7 +2,7 @@
 # make tour              play one full cycle with a fast clock
 # make test              run the fast tests; needs only Python (TESTS=tests/voting for one folder)
 # make test-integration  run the other tests: scenarios, browser, faults, migrations and PostgreSQL
-#                        (ROTATION=1/5 for one part of those that rotate; WORKERS=… for any test target)
+#                        (ROTATION=1/12 for one part of those that rotate; WORKERS=… for any test target)
 # make test-all          run both tiers
 # make check             lint, type-check, and check imports, templates and translations
 # make docs              build the manual as a searchable site in site/

@@ -7,7 +7,7 @@ from micro_projects.server.scheduler import tick
 from support.founded import PASSWORD
 from support.routes import addresses
 
-pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
+pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.rotating, pytest.mark.xdist_group("played")]
 
 
 @pytest.mark.parametrize(

@@ -22,6 +22,7 @@ pytestmark = pytest.mark.integration
 
 @pytest.mark.seeded
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.xdist_group("played")
 def test_real_server_serves_every_route_without_server_error(app, environment, clock, tmp_path) -> None:
     paths = [path for endpoint, path in addresses(app) if path and endpoint != "front.readyz"]

@@ -12,7 +12,7 @@ import pytest
 
 from support.code import OURS, ROOT
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.integration, pytest.mark.rotating]
 
 COMMANDS = {
     "check_server.py --help": (0, "--by-hand"),  # only its usage: it needs root and the network

@@ -23,6 +23,7 @@ from support import programs, tiers
         ("faults", "", "rotating"),
         ("application", "", "fast"),
         ("application", "seeded", "essential"),
+        ("application", "seeded rotating", "rotating"),
         ("invariants", "each_database postgres", "essential"),
     ],
 )
@@ -50,6 +51,20 @@ def test_the_fast_tier_skips_only_files_without_a_fast_test(tmp_path, source, sk
     path = tmp_path / "test_example.py"
     path.write_text(source)
     assert tiers.has_no_fast_tests(path) == skipped
+
+
+@pytest.mark.parametrize(
+    ("source", "skipped"),
+    [
+        ("pytestmark = pytest.mark.founded", True),
+        ("pytest.param(1, marks=pytest.mark.essential)", False),
+        ("@pytest.mark.fast\n@pytest.mark.each_database\ndef test_path(): ...", False),
+    ],
+)
+def test_a_resting_file_is_skipped_only_without_an_essential_test(tmp_path, source, skipped):
+    path = tmp_path / "test_example.py"
+    path.write_text(source)
+    assert tiers.has_no_essential_tests(path) == skipped
 
 
 @pytest.mark.parametrize(("required", "outcome"), [("", pytest.skip.Exception), ("1", pytest.fail.Exception)])

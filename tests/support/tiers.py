@@ -36,7 +36,8 @@ def choose_group(folder: str, markers: Sequence[str]) -> str:
     wants_fast = asked_tier == "fast" if asked_tier else DATABASE_MARKERS.isdisjoint(markers)
     if wants_fast and folder not in INTEGRATION_FOLDERS and NEVER_FAST_MARKERS.isdisjoint(markers):
         return "fast"
-    is_essential = asked_tier == "fast" or "essential" in markers or folder in ESSENTIAL_FOLDERS
+    in_essential_folder = folder in ESSENTIAL_FOLDERS and "rotating" not in markers
+    is_essential = asked_tier == "fast" or "essential" in markers or in_essential_folder
     return "essential" if is_essential else "rotating"
 
 
@@ -57,3 +58,9 @@ def has_no_fast_tests(path: Path) -> bool:
         if assignment := _FILE_MARKERS.search(source):
             markers += re.findall(r"pytest\.mark\.(\w+)", assignment[1])
     return choose_group(find_folder(path), markers) != "fast"
+
+
+def has_no_essential_tests(path: Path) -> bool:
+    """Return whether a test file's folder and source rule out essential tests, without importing anything."""
+    source = path.read_text(encoding="utf-8")
+    return find_folder(path) not in ESSENTIAL_FOLDERS and not re.search(r"mark\.(essential|fast)", source)
