@@ -1,11 +1,11 @@
-"""A pile of signed sheets through its page, beside storing the same pictures one by one as ordinary uploads."""
+"""A pile of signed sheets as `pile.js` sends it, beside storing the same pictures one by one as ordinary uploads."""
 
 from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Sequence
-from functools import partial
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
 from io import BytesIO
 
 from board import START
@@ -14,6 +14,7 @@ from PIL import Image
 from sqlalchemy import delete
 
 from builders import papers
+from builders.piles import Sender
 from builders.projects import Works
 from builders.sheets import draw_sheet, photograph, print_draft, scan_to_pdf
 from builders.visitors import Visits
@@ -28,8 +29,8 @@ from micro_projects.web.transactions import begin_write
 from support.client import Client
 
 URL = "/c/FT-LH/scans"
-BATCH = 6
-"""As `pile.js` sends them."""
+SIDE_BY_SIDE, LOOK_SECONDS = 2, 1
+"""As in `pile.js`."""
 
 
 def main() -> None:
@@ -54,7 +55,12 @@ def main() -> None:
         visits = Visits(site.app, clock)
         rows = [[name, *_compare(visits, *pile)] for name, pile in piles.items()]
     print("CPU includes the decoders. Least / median / most, after one sheet as a warm-up.\n")
-    print(table(["pile", "filed", "wait", "CPU", "baseline: wait", "CPU", "ratio of CPU"], rows))
+    print(
+        table(
+            ["pile", "filed", "first sheet shown", "wait", "CPU", "baseline: wait", "CPU", "ratio of CPU"],
+            rows,
+        )
+    )
 
 
 def _encode(page: Image.Image) -> bytes:
@@ -71,27 +77,47 @@ def _compare(visits: Visits, files: Sequence[bytes], pictures: Sequence[bytes], 
         with begin_write():
             db.session.execute(delete(PaperScan))
             db.session.execute(delete(ScannedPage))
-        ours = _time(partial(_upload, visits, files))
-        turns.append((*ours, *_time(lambda: [prepare(BytesIO(picture)) for picture in pictures])))
+        start = _read_clocks()
+        first_shown = _upload(visits, files)
+        ours, start = _measure_since(start), _read_clocks()
+        for picture in pictures:
+            prepare(BytesIO(picture))
+        turns.append((first_shown, *ours, *_measure_since(start)))
     times = [Times(column, warm_up=1) for column in zip(*turns, strict=True)]
     db.session.rollback()
     filed = f"{db.session.query(PaperScan).count()} of {len(pictures)}"
-    return [filed, *times, f"{times[1].median / times[3].median:.2f} ×"]
+    return [filed, *times, f"{times[2].median / times[4].median:.2f} ×"]
 
 
-def _upload(visits: Visits, files: Sequence[bytes]) -> None:
-    values = visits.opens(papers.TYPIST, URL).form("/upload").values
-    for start in range(0, len(files), BATCH):
-        batch = [(BytesIO(body), f"{start}.scan") for body in files[start : start + BATCH]]
-        visits.sends(papers.TYPIST, f"{URL}/upload", **values | {"files": batch})
+def _upload(visits: Visits, files: Sequence[bytes]) -> float:
+    """Return the seconds until the page lists the first sheet."""
+    start, first_shown = time.perf_counter(), None
+    sender = Sender(
+        visits.browser(papers.TYPIST), {f"{number}.scan": body for number, body in enumerate(files)}
+    )
+    with ThreadPoolExecutor(1) as tab:
+        sending = tab.submit(_send, sender)
+        while wait([sending], LOOK_SECONDS).not_done:
+            if sender.list_outcomes() and first_shown is None:
+                first_shown = time.perf_counter() - start
+        sending.result()
     visits.opens(papers.TYPIST, URL)
+    return first_shown or time.perf_counter() - start
 
 
-def _time(work: Callable[[], object]) -> tuple[float, float]:
-    """Return the seconds waited, and the CPU seconds of this process and its children."""
-    start, cpu = time.perf_counter(), sum(os.times()[:4])
-    work()
-    return time.perf_counter() - start, sum(os.times()[:4]) - cpu
+def _send(sender: Sender) -> None:
+    with ThreadPoolExecutor(SIDE_BY_SIDE) as requests:
+        for answer in requests.map(sender.send, sender.needed):
+            assert answer.status_code == 204, answer.text
+
+
+def _read_clocks() -> tuple[float, float]:
+    """Return the time, and the CPU seconds of this process and its children."""
+    return time.perf_counter(), sum(os.times()[:4])
+
+
+def _measure_since(start: tuple[float, float]) -> list[float]:
+    return [end - begun for begun, end in zip(start, _read_clocks(), strict=True)]
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, nullcontext
-from contextvars import ContextVar
+from contextvars import Context, ContextVar
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, NamedTuple
@@ -116,6 +116,13 @@ def run_task(*, is_request: bool) -> Iterator[None]:
             _has_run_large_job.set()
             gc.collect()  # a refusal's traceback keeps the rows in a cycle
         _resize(before)
+
+
+def share_task() -> Context:
+    """Return a context in which another thread's jobs count as this task's. It lacks the database session."""
+    context = Context()
+    context.run(_task.set, _task.get())
+    return context
 
 
 def should_restart_worker() -> bool:

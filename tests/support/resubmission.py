@@ -30,7 +30,10 @@ voting.take bank.read_lines audits.read_objection
 
 Each view is audited; a resent bid is refused.
 """
-FOR_PROGRAMS = "notices.cosign neighbourhood.send_answer oversight.send_check oversight.send_visit"
+FOR_PROGRAMS = """
+notices.cosign neighbourhood.send_answer oversight.send_check oversight.send_visit projects.begin_pile
+projects.send_pile_file
+"""
 """Endpoints called only by scripts or witnesses."""
 LISTED = " ".join((READ_ONLY_POSTS, HANDS_OUT_A_FILE, SHOWS_A_SECRET, FOR_PROGRAMS)).split()
 

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
-from contextvars import copy_context
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager
+from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from micro_projects.community.files import decoder_sandbox, rules
 from micro_projects.community.files.rules import MOST_PAGES, TOO_MANY_PAGES
+from micro_projects.kernel import memory_budget
 from micro_projects.kernel.memory_budget import BUSY
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
@@ -43,41 +45,69 @@ class Page(NamedTuple):
     """A PDF of this page alone, if it came in one and could be cut out."""
 
 
-def decode_pile(bodies: Sequence[bytes], pattern: str) -> list[list[Page] | Refused]:
-    """Return each file's pages with the codes that match `pattern`, or why it cannot be read.
+class Plan(NamedTuple):
+    """A file with the jobs that decode it. An electronic document has none: it must be kept as it is."""
 
-    An electronic document has no pages: it must be kept as it is. Raises `Refused`, before decoding any page, if
-    there are more than `MOST_PAGES`.
+    body: bytes
+    jobs: Sequence[dict[str, Any]]
+
+    @property
+    def page_count(self) -> int:
+        return sum(len(job["pages"]) for job in self.jobs)
+
+
+def decode_pile(bodies: Sequence[bytes], pattern: str) -> list[list[Page] | Refused]:
+    """Return each file's pages, or why it cannot be read. See `plan_pile`."""
+    plans = plan_pile(bodies, pattern)
+    outcomes: list[list[Page] | Refused] = []
+    with start_decoding(plans) as decoding:
+        for plan, parts in zip(plans, decoding, strict=True):
+            try:
+                outcomes.append(plan if isinstance(plan, Refused) else list(chain.from_iterable(parts)))
+            except Refused as refused:
+                outcomes.append(refused)
+    return outcomes
+
+
+def plan_pile(bodies: Sequence[bytes], pattern: str) -> list[Plan | Refused]:
+    """Return how to find each file's pages with the codes that match `pattern`, or why it cannot be read.
+
+    Raises `Refused` if there are more than `MOST_PAGES`.
     """
     require(len(bodies) <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
-    plans: list[list[dict[str, Any]] | Refused] = []
+    plans: list[Plan | Refused] = []
     count = 0
     for body in bodies:
         try:
-            plan = _plan_jobs(body, {"pattern": pattern, "widths": rules.WIDTHS})
+            plan = Plan(body, _plan_jobs(body, {"pattern": pattern, "widths": rules.WIDTHS}))
         except Refused as refused:
             if refused.refusal == TOO_MANY_PAGES:
                 raise
             plans.append(refused)
             continue
         plans.append(plan)
-        count += sum(len(job["pages"]) for job in plan)
+        count += plan.page_count
         require(count <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
-    with ThreadPoolExecutor(_SIDE_BY_SIDE) as pool:
-        # The context tells the memory budget which request waits.
-        started = [
-            plan
-            if isinstance(plan, Refused)
-            else [pool.submit(copy_context().run, _decode, body, job) for job in plan]
-            for body, plan in zip(bodies, plans, strict=True)
-        ]
-    outcomes: list[list[Page] | Refused] = []
-    for jobs in started:
-        try:
-            outcomes.append(jobs if isinstance(jobs, Refused) else [p for job in jobs for p in job.result()])
-        except Refused as refused:
-            outcomes.append(refused)
-    return outcomes
+    return plans
+
+
+@contextmanager
+def start_decoding(plans: Sequence[Plan | Refused]) -> Iterator[list[Iterator[list[Page]]]]:
+    """Decode in the background. Each file's iterator waits for its next few pages, or raises `Refused`."""
+    pool = ThreadPoolExecutor(_SIDE_BY_SIDE)
+
+    def start(plan: Plan) -> list[Future[list[Page]]]:
+        return [pool.submit(memory_budget.share_task().run, _decode, plan.body, job) for job in plan.jobs]
+
+    try:
+        yield [map(_wait_for, [] if isinstance(plan, Refused) else start(plan)) for plan in plans]
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+
+def _wait_for(job: Future[list[Page]]) -> list[Page]:
+    memory_budget.queueing.send()
+    return job.result()
 
 
 def find_code(pdf: bytes, pattern: str) -> str:

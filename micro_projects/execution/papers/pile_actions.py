@@ -16,6 +16,7 @@ from micro_projects.disclosure.redactions.queries import load_withheld_hashes
 from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.papers import actions, pile_queries
 from micro_projects.execution.papers.models import Paper, PaperScan, PaperTypist
+from micro_projects.execution.papers.pile_models import Pile
 from micro_projects.execution.papers.pile_queries import PilePage
 from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
 from micro_projects.execution.project.models import Project
@@ -26,8 +27,8 @@ from micro_projects.web.access import permit
 from micro_projects.web.optimistic_lock import CHANGED
 
 _LOOSE_TITLE = N_("单据扫描页")
-_SAME_PILE = timedelta(minutes=10)
-"""A pile may arrive in several requests, or one photograph at a time."""
+SAME_PILE = timedelta(minutes=10)
+"""A clerk with a phone may upload one photograph at a time."""
 _MOST_SCANS = 20
 
 
@@ -38,8 +39,8 @@ class Arrival(NamedTuple):
     has_code: bool = False
 
 
-def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetime) -> int:
-    """Add each coded page, and the pages that follow it, to its draft. Return how many were uploaded before.
+def file_pages(by: Actor, place: Place, pile: Pile, arrivals: Sequence[Arrival], now: datetime) -> list[int]:
+    """Add each coded page, and the pages that follow it, to its draft. Return their files' ids: 0 for a repeat.
 
     A page without a code could be a sheet whose code is covered. So it waits for an answer, with all that follow it,
     while a form of another project has yet to come back.
@@ -50,15 +51,15 @@ def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetim
     }
     digests = File.sha256.in_([page.upload.sha256 for page in arrivals])
     seen = {row.file.sha256 for row in pile_queries.list_pages(place.id, digests)} | load_withheld_hashes()
-    is_recent = (File.by_id == by.id) & (File.uploaded_at > now - _SAME_PILE)
-    sheet, is_doubtful = _find_last_sheet(pile_queries.list_pages(place.id, is_recent))
+    sheet = db.session.get(PrintedSheet, pile.sheet_id) if pile.sheet_id else None
+    is_doubtful = pile.is_doubtful
     certain: list[tuple[PrintedSheet, PilePage]] = []
-    repeated = 0
+    file_ids = []
     for upload, has_code in arrivals:
         if has_code:
             sheet, is_doubtful = sheets.get(upload.sheet_code), False
         if upload.sha256 in seen:
-            repeated += 1
+            file_ids.append(0)
             discard_after_commit(upload.token)
             continue
         seen.add(upload.sha256)
@@ -67,23 +68,19 @@ def file_pile(by: Actor, place: Place, arrivals: Sequence[Arrival], now: datetim
         link = "sheet_id" if has_code else "may_follow_id" if is_doubtful else "follows_id"
         page = ScannedPage(place_id=place.id, file_id=file.id, **{link: sheet.id if sheet else None})
         db.session.add(page)
+        file_ids.append(file.id)
         if sheet and not is_doubtful:
             certain.append((sheet, PilePage(page, file, sheet if has_code else None)))
+    pile.sheet_id, pile.is_doubtful = sheet.id if sheet else None, is_doubtful
     _add_to_drafts(by, place, certain, now)
-    awaited = pile_queries.list_awaited_subjects(place.id)
-    doubtful = pile_queries.list_doubtful(place.id, is_recent)
-    cleared = [(sheet, row) for sheet, row in doubtful if awaited <= {sheet.project_id or sheet.proposal_id}]
-    _add_to_drafts(by, place, _clear_doubts(cleared), now)
-    return repeated
-
-
-def _find_last_sheet(recent: Sequence[PilePage]) -> tuple[PrintedSheet | None, bool]:
-    """Return the sheet that the last of these pages was or followed, and whether that is in doubt."""
-    if not recent:
-        return None, False
-    last = recent[-1].page
-    sheet_id = last.sheet_id or last.follows_id or last.may_follow_id
-    return db.session.get(PrintedSheet, sheet_id) if sheet_id else None, last.may_follow_id is not None
+    is_recent = (File.by_id == by.id) & (File.uploaded_at > pile.begun_at - SAME_PILE)
+    if doubtful := pile_queries.list_doubtful(place.id, is_recent):
+        awaited = pile_queries.list_awaited_subjects(place.id)
+        cleared = [
+            (sheet, row) for sheet, row in doubtful if awaited <= {sheet.project_id or sheet.proposal_id}
+        ]
+        _add_to_drafts(by, place, _clear_doubts(cleared), now)
+    return file_ids
 
 
 def _clear_doubts(pages: Sequence[tuple[PrintedSheet, PilePage]]) -> Sequence[tuple[PrintedSheet, PilePage]]:
@@ -98,7 +95,10 @@ def _add_to_drafts(
     """Add each page to its sheet's draft, if there is one with room for it."""
     if not pages:
         return
-    drafts = {paper.id: paper for paper in pile_queries.list_open_papers(place.id, pile_queries.IS_DRAFT)}
+    named = Paper.id.in_({sheet.paper_id for sheet, _row in pages})
+    drafts = {
+        paper.id: paper for paper in pile_queries.list_open_papers(place.id, pile_queries.IS_DRAFT, named)
+    }
     filed: dict[Paper, list[File]] = {}
     for sheet, row in pages:
         draft = drafts.get(sheet.paper_id or 0)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from io import BytesIO
+from hashlib import sha256
 from typing import Any
 
 from flask import request
@@ -12,57 +12,46 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import FileStorage
 from wtforms import Field, HiddenField, MultipleFileField, SelectChoice, SelectField
 
-from micro_projects.community.files import pages
-from micro_projects.community.files.rules import MAX_PHOTO_BYTES, trim_pdf
+from micro_projects.community.files.rules import MAX_PHOTO_BYTES
 from micro_projects.execution.facts import rules
 from micro_projects.execution.money.invoices.forms import InvoiceField
-from micro_projects.execution.money.invoices.parser import NOT_AN_INVOICE
-from micro_projects.execution.money.invoices.uploads import prepare_invoice
-from micro_projects.execution.papers import scans
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import PaperForm, read_values
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.pile_actions import Arrival
-from micro_projects.execution.papers.sheet_models import CODE_PATTERN
+from micro_projects.execution.papers.pile_upload_actions import Choice
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import clean_line
-from micro_projects.web.errors import format_refusal
+from micro_projects.web.errors import BAD_REQUEST
 from micro_projects.web.forms import Form, iter_errors
 
 _MOST_DRAFTS = 20
 """Shown at once. The others follow as these are entered."""
-_NO_FILE = Refusal("no_file_chosen", N_("尚未选择文件。"), N_("请拍照，或选择照片、PDF 后上传。"), 422)
-
-_TOO_BIG = Refusal("scan_too_big", N_("超过 30 MB，未能保存。"), N_("请分几次扫描，或降低分辨率。"), 413)
-_NOT_A_PAGE = Refusal(
-    "not_a_page", N_("这不是照片、PDF 或电子发票。"), N_("Word 表单请先打印、签字，再拍照上传。"), 422
-)
 
 
 class UploadForm(Form):
     files = MultipleFileField(_l("拍照，或选择照片、PDF"), render_kw={"accept": InvoiceField.accepts})
 
-    def store_pages(self) -> list[Arrival]:
-        """Decode and store the pile. A file that cannot be read becomes an error, and does not lose the others."""
+    def read_files(self) -> tuple[list[Choice], list[bytes]]:
         files = [file for file in self.files.data or () if isinstance(file, FileStorage) and file]
-        require(files, _NO_FILE)
         bodies = [file.stream.read(MAX_PHOTO_BYTES + 1) for file in files]
-        bodies = [body if len(body) > MAX_PHOTO_BYTES else trim_pdf(body) for body in bodies]
-        arrivals = []
-        for file, body, found in zip(files, bodies, pages.decode_pile(bodies, CODE_PATTERN), strict=True):
-            try:
-                require(len(body) <= MAX_PHOTO_BYTES, _TOO_BIG)
-                scans.require_not_withheld(body)
-                if isinstance(found, Refused):
-                    raise found
-                stored = [Arrival(scans.store_page(page), page.has_code) for page in found]
-                arrivals += stored or [Arrival(prepare_invoice(BytesIO(body)))]
-            except Refused as refused:
-                name = clean_line(file.filename or "")[-60:]
-                shown = Refused(_NOT_A_PAGE) if refused.refusal == NOT_AN_INVOICE else refused
-                self.files.errors.append(name + _("：") + format_refusal(shown))
-        return arrivals
+        choices = [
+            _build_choice(file.filename or "", len(body), sha256(body).hexdigest())
+            for file, body in zip(files, bodies, strict=True)
+        ]
+        return choices, bodies
+
+
+def read_choices() -> list[Choice]:
+    """Return the files that `pile.js` announces."""
+    names, stamps = request.form.getlist("name"), request.form.getlist("stamp")
+    sizes = request.form.getlist("size", type=int)
+    require(len(names) == len(sizes) == len(stamps) and min(sizes, default=0) >= 0, BAD_REQUEST)
+    return list(map(_build_choice, names, sizes, stamps, strict=True))
+
+
+def _build_choice(name: str, size: int, stamp: str) -> Choice:
+    return Choice(clean_line(name)[-60:], min(size, MAX_PHOTO_BYTES + 1), stamp[:64])
 
 
 class SortForm(Form):

@@ -11,6 +11,7 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files.models import File
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper, PaperScan
+from micro_projects.execution.papers.pile_models import Pile
 from micro_projects.execution.papers.printing.rules import APPLYING
 from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
 from micro_projects.execution.project.models import Project
@@ -86,6 +87,12 @@ def load_projects(place_id: int) -> dict[int, Project]:
     return {
         row.id: row for row in db.session.scalars(select(Project).where(is_local).order_by(Project.id.desc()))
     }
+
+
+def list_piles(place_id: int, person_id: int, *conditions: ColumnElement[bool]) -> Sequence[Pile]:
+    """Return a clerk's piles, the one last worked on first."""
+    query = select(Pile).filter_by(place_id=place_id, by_id=person_id).where(*conditions)
+    return db.session.scalars(query.order_by(Pile.touched_at.desc(), Pile.id.desc())).all()
 
 
 def find_sheets(codes: Collection[str]) -> Sequence[PrintedSheet]:

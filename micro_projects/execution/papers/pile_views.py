@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from functools import partial
 
-from flask import flash, render_template, request, url_for
+from flask import flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
@@ -15,10 +15,19 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.facts import rules
-from micro_projects.execution.papers import actions, pile_actions, pile_queries, queries, review, sheets
+from micro_projects.execution.papers import (
+    actions,
+    pile_actions,
+    pile_intake,
+    pile_progress,
+    pile_queries,
+    pile_upload_actions,
+    queries,
+    review,
+    sheets,
+)
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.pile_actions import Arrival
 from micro_projects.execution.papers.pile_forms import SortForm, UploadForm, name_paper
 from micro_projects.execution.papers.pile_queries import HAS_PAGES, IS_DRAFT, IS_LOOSE, IS_PRINTED, PilePage
 from micro_projects.execution.papers.sheet_models import ScannedPage
@@ -26,11 +35,13 @@ from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor
+from micro_projects.web.context import now as read_clock
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED
+from micro_projects.web.transactions import begin_write
 
 _NO_PAGE = Refusal("no_page_chosen", N_("尚未勾选任何一页。"), N_("请勾选属于同一份单据的各页。"), 422)
 _NO_TARGET = Refusal(
@@ -41,7 +52,7 @@ _NO_TARGET = Refusal(
 @bp.route("/c/<place>/scans", methods=["GET", "POST"])
 @allow("project.enter_papers")
 def show_pile(place: str) -> ResponseReturnValue:
-    community = _get_community(place)
+    community = get_community(place)
     form = _load_form(community, SortForm())
 
     def save(now: datetime) -> list[str]:
@@ -59,32 +70,33 @@ def show_pile(place: str) -> ResponseReturnValue:
         forget_submissions()
         return messages
 
-    render = partial(_render_page, community, UploadForm(formdata=None), form)
+    render = partial(_render_page, community, form, just_sent=request.args.get("sent", ""))
     return handle_form(form, save, render, partial(_say_and_return, place))
 
 
 @bp.post("/c/<place>/scans/upload")
 @allow("project.enter_papers")
 def upload_pile(place: str) -> ResponseReturnValue:
-    community = _get_community(place)
-    form = UploadForm()
+    """Take the plain form. Sending it again resumes its pile, so it needs no other guard against repeats."""
+    community, form = get_community(place), UploadForm()
+    choices, bodies = form.read_files()
+    try:
+        plans = pile_intake.plan_files(bodies)
+        with begin_write() as at:
+            token, needed = pile_upload_actions.begin_pile(get_actor(), community, choices, at)
+        intake = pile_intake.Intake(get_actor(), community, token)
+        intake.receive_all({position: plans[index] for position, index in needed.items()})
+        is_whole = pile_upload_actions.get_pile(get_actor(), community, token).is_whole
+    except Refused as refused:
+        return _render_page(
+            community, _load_form(community, SortForm(formdata=None)), refused
+        ), refused.refusal.status
+    if is_whole:
+        return redirect(url_for("projects.show_pile", place=place), 303)
+    return _render_page(community, _load_form(community, SortForm(formdata=None)), None, token), 422
 
-    def file_pile(now: datetime, arrivals: list[Arrival]) -> list[str]:
-        repeated = pile_actions.file_pile(get_actor(), community, arrivals, now)
-        return [_("有%(count)d页此前已经上传，未重复保存。", count=repeated)] if repeated else []
 
-    def render(refused: Refused | None) -> str:
-        sorting = _load_form(community, SortForm(formdata=None))
-        return _render_page(community, form, sorting, None, format_refusal_lines(refused))
-
-    def finish(messages: list[str]) -> ResponseReturnValue:
-        url = _say_and_return(place, messages)
-        return (render(None), 422) if form.files.errors else url
-
-    return handle_form(form, file_pile, render, finish, ahead=form.store_pages)
-
-
-def _get_community(code: str) -> Place:
+def get_community(code: str) -> Place:
     community = place_queries.community(code)
     permit(get_actor(), "project.enter_papers", community.id, community.path)
     return community
@@ -193,13 +205,7 @@ def _group_doubtful(community: Place) -> dict[Paper, list[PilePage]]:
     return {draft: [row for sheet, row in pages if sheet.paper_id == draft.id] for draft in drafts}
 
 
-def _render_page(
-    community: Place,
-    upload: UploadForm,
-    form: SortForm,
-    refused: Refused | None,
-    upload_errors: Sequence[str] = (),
-) -> str:
+def _render_page(community: Place, form: SortForm, refused: Refused | None, just_sent: str = "") -> str:
     doubtful = _group_doubtful(community)
     asked = [row.page.id for rows in doubtful.values() for row in rows]
     loose = pile_queries.list_pages(community.id, IS_LOOSE, ScannedPage.id.not_in(asked))
@@ -208,8 +214,9 @@ def _render_page(
     return render_template(
         "execution/papers/pile.html",
         community=community,
-        upload=upload,
-        upload_errors=upload_errors,
+        upload=UploadForm(formdata=None),
+        piles=pile_progress.list_progress(community.id, get_actor().id, read_clock()),
+        just_sent=just_sent,
         form=form,
         extra=format_refusal_lines(refused),
         doubtful=doubtful,
