@@ -214,7 +214,7 @@ class Standing:
     @property
     def is_stopped(self) -> bool:
         """Whether the final account says that the project stopped unfinished."""
-        return self.account is not None and self.account.is_partial
+        return self.account is not None and self.account.is_stopped
 
     @property
     def accepted_on(self) -> date | None:

@@ -64,6 +64,11 @@ class ProjectFact(NamedTuple):
         return self.retention_months or self.warranty_months
 
     @property
+    def is_stopped(self) -> bool:
+        """Whether it is the final account of a project that stopped unfinished, which is stored as `is_partial`."""
+        return self.kind == "account" and self.is_partial
+
+    @property
     def gross(self) -> Money:
         """What a payment costs: the sum sent and the retention kept beside it."""
         return self.amount + self.withheld

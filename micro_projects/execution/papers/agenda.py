@@ -10,7 +10,7 @@ from sqlalchemy import Row, select
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.execution.facts.queries import load_facts
-from micro_projects.execution.facts.rules import add_up
+from micro_projects.execution.facts.rules import KINDS, add_up
 from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.likely import list_likely
 from micro_projects.execution.payables.queries import find_held
@@ -32,19 +32,6 @@ CLAIM_TASKS = {
     "handed_in": (N_("付款申请已交上去，付款后请录入凭证"), NC_("task", "跟进付款")),
 }
 """The wording and title by a claim's step, the most pressing first. They give no sum, since a draft is not public."""
-_DUE_TASKS = {
-    "payment": (N_("有%(amount)s应付未付"), NC_("task", "办理付款")),
-    "reimbursement": (N_("个人垫付的%(amount)s尚未报销"), NC_("task", "办理报销")),
-    "release": (N_("质保金%(amount)s已到期"), NC_("task", "退还质保金")),
-}
-_PAPER_TASKS = {
-    "comparison": (N_("选定承接单位后，录入比价记录"), NC_("task", "比价")),
-    "contract": (N_("签订合同后，录入合同"), NC_("task", "签订合同")),
-    "delivery": (N_("做完或到货后，录入完工或送货单"), NC_("task", "记录完成情况")),
-    "acceptance": (N_("做完后请居民监督员一起验收，录入验收单"), NC_("task", "组织验收")),
-    "reimbursement": (N_("付款或报销后，录入凭证"), NC_("task", "采购或开展活动")),
-    "account": (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算")),
-}
 _RETAINED = (N_("到期后退还质保金%(amount)s"), NC_("task", "退还质保金"))
 _SIGNED = (N_("打印的表单签好后，拍照上传"), NC_("task", "上传签好的单据"))
 _DRAFT = (N_("有单据草稿尚未提交"), NC_("task", "提交单据草稿"))
@@ -52,8 +39,8 @@ _HELD = N_("付款已暂停，或尚有问题未整改")
 
 for _what, _title in (
     *CLAIM_TASKS.values(),
-    *_DUE_TASKS.values(),
-    *_PAPER_TASKS.values(),
+    *(kind.owed_task for kind in KINDS.values() if kind.pays),
+    *(kind.task for kind in KINDS.values() if kind.task),
     _RETAINED,
     _SIGNED,
     _DRAFT,
@@ -114,7 +101,7 @@ class Agenda:
         for kind in kinds[1:] if row.claim_step else kinds:
             facts = {"amount": Money.sum(payable.amount for payable in due if payable.kind == kind)}
             blocked = (_HELD,) if (row.id, kind) in self._held else ()
-            yield NextStep(PAYING, record, _DUE_TASKS[kind][0], page, facts, blocked=blocked)
+            yield NextStep(PAYING, record, KINDS[kind].owed_task[0], page, facts, blocked=blocked)
         for payable in (payable for payable in payables if payable not in due and not row.awaits_papers):
             since = midnight(payable.since, ZONE)
             yield NextStep(PAYING, record, _RETAINED[0], page, {"amount": payable.amount}, not_before=since)
@@ -127,6 +114,4 @@ class Agenda:
         likely = list_likely(
             standing, self._kinds[row.id], (), is_small=is_minor, is_petty=row.approved <= PETTY
         )
-        return next((_PAPER_TASKS[kind] for kind in likely if kind in _PAPER_TASKS), _PAPER_TASKS["account"])[
-            0
-        ]
+        return next(task[0] for kind in (*likely, "account") if (task := KINDS[kind].task))

@@ -100,7 +100,8 @@ def post_notices(
         paper = new.paper
         assert paper.day is not None
         words = {"code": project.code, "title": project.title, "day": to_date_argument(paper.day)}
-        message = build_message(_STOPPED if paper.is_partial else _TEXTS[kind], **words, amount=paper.amount)
+        wording = _STOPPED if facts.to_fact(paper, with_lines=False).is_stopped else _TEXTS[kind]
+        message = build_message(wording, **words, amount=paper.amount)
         post_notice(
             by,
             kind,

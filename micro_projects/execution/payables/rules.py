@@ -26,7 +26,6 @@ STEPS = {
 """Where a claim is. The last three are steps on screen."""
 FOLLOWED = ("drafted", "handed_in", "returned")
 """The steps that staff mark by hand."""
-PURPOSES = {"payment": N_("应付款"), "reimbursement": N_("个人垫付"), "release": N_("质保金")}
 """By the kind of paper that pays it."""
 _USUAL_WARRANTY = 12
 """Months after which retention is brought up if its contract names no warranty, so that it is never forgotten."""
@@ -46,7 +45,7 @@ class Payable(NamedTuple):
     """One sum that somebody is to receive."""
 
     kind: str
-    """A key of `PURPOSES`."""
+    """The kind of paper that would pay it."""
     party: str
     """Empty if only the final account shows the sum."""
     amount: Money

@@ -8,6 +8,7 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.printing import cover
 from micro_projects.execution.papers.printing.downloads import send_form
@@ -82,10 +83,10 @@ def _render_page(community: Place, form: ClaimsForm, refused: Refused | None) ->
         current=[row for row in rows if row.payable.since <= today],
         later=[row for row in rows if row.payable.since > today],
         total_due=Money.sum(payable.amount for payable in due),
-        total_advanced=Money.sum(payable.amount for payable in due if payable.kind == "reimbursement"),
+        total_advanced=Money.sum(payable.amount for payable in due if KINDS[payable.kind].is_claim),
         total_later=Money.sum(row.payable.amount for row in rows if row.payable.since > today),
         may_mark=may(get_actor(), "project.mark_claim", community.id, community.path),
         STEPS=rules.STEPS,
         FOLLOWED=rules.FOLLOWED,
-        PURPOSES=rules.PURPOSES,
+        KINDS=KINDS,
     )

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from flask import url_for
 
 from micro_projects.execution.facts.outcomes import RULES
-from micro_projects.execution.facts.rules import LABELS
+from micro_projects.execution.facts.rules import KINDS, SPENDING
 from micro_projects.execution.on_screen.sending.queries import load_statuses
 from micro_projects.execution.on_screen.services_and_goods.queries import list_lines
 from micro_projects.execution.papers.queries import awaits_papers
@@ -84,7 +84,7 @@ def _find_missing_papers(records: Records) -> Iterator[Gap]:
     if not (project.is_off_screen or awaits_papers(project)):
         return
     present = {entry.fact.kind for entry in records.entries if not entry.withdrawal}
-    if "reimbursement" in present:
+    if present.intersection(SPENDING):
         present.add("payment")
     missing = [(entry, outcome) for entry in records.papers for outcome in entry.missing]
     for entry, outcome in missing:
@@ -94,17 +94,17 @@ def _find_missing_papers(records: Records) -> Iterator[Gap]:
     excused = present.union(
         _list_optional_kinds(records), (RULES[outcome.code].kind for _entry, outcome in missing)
     )
-    for kind, stage in rules.DUE_FROM.items():
-        if kind not in excused:
-            url = url_for("projects.papers", code=project.code, kind=kind)
-            yield Gap(build_message(LABELS[kind]), url, rules.has_reached(project.state, stage))
+    for code, kind in KINDS.items():
+        if kind.due_from and code not in excused:
+            url = url_for("projects.papers", code=project.code, kind=code)
+            yield Gap(build_message(kind.label), url, rules.has_reached(project.state, kind.due_from))
 
 
 def _list_optional_kinds(records: Records) -> Collection[str]:
     """Return the kinds of paper that the rules do not ask of this project."""
     project = records.project
     if _has_stopped(project):
-        return rules.DUE_FROM.keys() - {"application"}
+        return KINDS.keys() - {"application"}
     if project.approved <= PETTY:
         return ("comparison", "contract", "acceptance")
     is_minor = project.purchase or is_small(project.paperwork, project.procedure_amount, get_ruleset(project))

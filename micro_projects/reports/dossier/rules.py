@@ -20,15 +20,6 @@ PROGRESS = (
     *("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations"),
 )
 """Project states in the order in which records accumulate."""
-DUE_FROM = {
-    "application": "approved",
-    "comparison": "contracted",
-    "contract": "executing",
-    "acceptance": "accepted",
-    "payment": "settled",
-    "account": "settled",
-}
-"""The kinds of paper that a finished folder has, each with the state from which its absence is a gap."""
 MAX_NAME_BYTES = 150
 """Keeps an unpacked attachment's name within what file systems allow."""
 

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.disclosure.corrections.links import build_history_url
 from micro_projects.disclosure.corrections.queries import list_notes
+from micro_projects.execution.facts.rules import KINDS as PAPER_KINDS
 from micro_projects.execution.papers.public import Entry, Remark
 from micro_projects.execution.project.description_queries import apply_description
 from micro_projects.execution.project.machine import STATES
@@ -166,7 +167,8 @@ def describe_register(records: Records, signers: dict[str, list[Data]], *, with_
 def _describe_entry(entry: Entry) -> Iterator[str]:
     if entry.withdrawal:
         yield f"{_('已撤回')}：{entry.withdrawal.reason}"
-    if entry.number or entry.fact.kind != "reimbursement":  # the payment's sheet has that name as redacted
+    # On screen, the payment's sheet has a claimant's name as redacted.
+    if entry.number or not PAPER_KINDS[entry.fact.kind].is_claim:
         yield " · ".join(filter(None, (entry.party, entry.text)))
     yield {True: _("合格"), False: _("不合格"), None: ""}[entry.fact.is_passed]
     yield "、".join(f"{name} {money(amount)}" for name, amount in entry.lines)

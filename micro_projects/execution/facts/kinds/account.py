@@ -9,7 +9,7 @@ from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.kinds.base import Kind
 from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 
 
 def _sum_charged(balance: Balance) -> Money:
@@ -65,7 +65,8 @@ class Account(Kind):
     }
     lines = "settlements"
     may_be_zero = True
-    stage, notice = "settled", "E4"
+    stage, notice, due_from = "settled", "E4", "settled"
+    task = (N_("算清总共花了多少，录入决算表"), NC_("task", "办理决算"))
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:
@@ -79,7 +80,7 @@ class Account(Kind):
         final, so_far = case.final, case.so_far
         if fact is not final.account:
             return
-        if fact.is_partial or case.setting.is_terminated:
+        if fact.is_stopped or case.setting.is_terminated:
             advanced = Money.sum(balance.spent for balance in final.in_force)
             if advanced > ZERO and not final.days.keys() & {"delivery", "inspection", "acceptance"}:
                 yield Outcome("unearned", advanced)

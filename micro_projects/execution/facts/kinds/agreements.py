@@ -13,7 +13,7 @@ from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.execution.money.invoices.identity import normalize_name
 from micro_projects.execution.project.size_rules import PETTY
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 
 _TOGETHER = timedelta(days=30)
 _ORAL = N_("口头商定的，聊天截图或事后补写的说明也可以。原件不公开。")
@@ -46,7 +46,8 @@ class Comparison(Kind):
     }
     lines, rows = "quotations", 2
     names_supplier = True
-    stage, notice = "procuring", "E1"
+    stage, notice, due_from = "procuring", "E1", "contracted"
+    task = (N_("选定承接单位后，录入比价记录"), NC_("task", "比价"))
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:
@@ -92,8 +93,9 @@ class Contract(Kind):
         "deal": N_("是否就是已登记的收款方"),
     }
     fold_label = N_("质保金和违约条款（合同未约定的不填）")
-    has_deal = names_supplier = True
-    stage = "contracted"
+    has_deal = names_supplier = is_repeated = True
+    stage, due_from = "contracted", "executing"
+    task = (N_("签订合同后，录入合同"), NC_("task", "签订合同"))
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:
@@ -155,7 +157,7 @@ class Change(Kind):
         "party": N_("承接单位（合同尚未录入时填写）"),
     }
     scan_hint = _ORAL
-    has_deal = True
+    has_deal = is_repeated = True
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:

@@ -53,6 +53,17 @@ class Kind:
     """The stage that a project with such a fact has at least reached."""
     notice = ""
     """The notice that it calls for."""
+    due_from = ""
+    """The project's state from which a dossier without one has a gap."""
+    task: tuple[str, str] | None = None
+    """The wording and title of the task to enter it."""
+    owed_task: tuple[str, str]
+    owed_label: str
+    """If it pays: the task to pay what is due, and what that sum is listed as."""
+    is_repeated = False
+    """Whether a project can have several drafts of its form. Another form is printed from its one draft again."""
+    printed_move = printed_reason = ""
+    """What forms call its movement of money, and the reason that they give if none was typed."""
 
     @property
     def fields(self) -> tuple[str, ...]:

@@ -22,6 +22,7 @@ class Application(_Filed):
     usual = ("text",)
     labels = {"day": N_("申报日期")}
     may_precede_approval = True
+    due_from = "approved"
 
 
 class Reply(_Filed):
@@ -72,6 +73,7 @@ class Handover(_Filed):
     usual = ("lines", "text")
     labels = {"day": N_("移交日期"), "maintainer": N_("接收和管养单位"), "lines": N_("移交的资产")}
     lines, rows = "assets", 2
+    is_repeated = True
 
 
 class Assessment(_Filed):

@@ -15,7 +15,7 @@ from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.execution.project.rules import add_months
 from micro_projects.execution.project.size_rules import PETTY
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 
 SIGNERS = 3
 """How many people sign a payment (invariant 9)."""
@@ -67,7 +67,7 @@ class Invoice(Kind):
 class _Paying(Kind):
     """Money leaves the project: three people sign, and a contract says who receives it."""
 
-    has_deal = pays = True
+    has_deal = pays = is_repeated = True
 
     @override
     def check(self, fact: ProjectFact, contents: Contents, case: Case) -> Iterator[Outcome]:
@@ -125,6 +125,10 @@ class Payment(_Spending):
     folded = ("penalty", "document_number", "text")
     labels = {"day": _PAID_ON, "party": _PAYEE, "amount": N_("实际付出的金额")}
     names_supplier = True
+    due_from = "settled"
+    owed_label = N_("应付款")
+    owed_task = (N_("有%(amount)s应付未付"), NC_("task", "办理付款"))
+    printed_move, printed_reason = "付款", "支付本项目款项。"  # zh only
 
     @override
     def propose(self, standing: Standing) -> dict[str, Any]:
@@ -203,6 +207,10 @@ class Reimbursement(_Spending):
     folded = ("document_number", "text")
     labels = {"day": N_("报销到账日期"), "party": N_("报销人"), "amount": N_("报销金额")}
     is_claim = True
+    task = (N_("付款或报销后，录入凭证"), NC_("task", "采购或开展活动"))
+    owed_label = N_("个人垫付")
+    owed_task = (N_("个人垫付的%(amount)s尚未报销"), NC_("task", "办理报销"))
+    printed_move, printed_reason = "报销", "垫付本项目费用，凭票报销。"  # zh only
 
     @override
     def check(self, fact: ProjectFact, contents: Contents, case: Case) -> Iterator[Outcome]:
@@ -223,6 +231,9 @@ class Release(_Paying):
     folded = ("document_number", "text")
     labels = {"day": _PAID_ON, "party": _PAYEE}
     gives_back = True
+    owed_label = N_("质保金")
+    owed_task = (N_("质保金%(amount)s已到期"), NC_("task", "退还质保金"))
+    printed_move = "退还质保金"  # zh only
 
     @override
     def propose(self, standing: Standing) -> dict[str, Any]:
@@ -260,6 +271,7 @@ class Refund(Kind):
     usual = ("deal", "is_bounced", "text", "finding_id")
     labels = {"day": N_("退款到账日期"), "party": N_("退款方"), "text": N_("退款原因")}
     has_deal = gives_back = True
+    printed_move = "退款"  # zh only
 
     @override
     def propose(self, standing: Standing) -> dict[str, Any]:

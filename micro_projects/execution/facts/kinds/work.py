@@ -9,7 +9,7 @@ from micro_projects.execution.facts.case import Case, Contents
 from micro_projects.execution.facts.fact import ProjectFact
 from micro_projects.execution.facts.kinds.base import Kind
 from micro_projects.execution.facts.outcomes import Outcome
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, NC_
 
 
 class Delivery(Kind):
@@ -19,6 +19,7 @@ class Delivery(Kind):
     usual = ("is_partial", "text")
     labels = {"day": N_("实际完成日期"), "text": N_("完成的内容")}
     stage = "executing"
+    task = (N_("做完或到货后，录入完工或送货单"), NC_("task", "记录完成情况"))
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:
@@ -47,7 +48,8 @@ class Acceptance(Kind):
     folded = ("in_use_on", "maintainer")
     labels = {"day": N_("验收日期"), "text": N_("验收意见")}
     enclosure = N_("现场照片")
-    notice = "E3"
+    notice, due_from = "E3", "accepted"
+    task = (N_("做完后请居民监督员一起验收，录入验收单"), NC_("task", "组织验收"))
 
     @override
     def count(self, fact: ProjectFact, standing: Standing) -> None:

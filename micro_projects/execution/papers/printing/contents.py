@@ -14,7 +14,7 @@ from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.places import queries as place_queries
 from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.fact import Line, ProjectFact
-from micro_projects.execution.facts.rules import KINDS, add_up, sort_facts
+from micro_projects.execution.facts.rules import KINDS, MOVING_MONEY, add_up, sort_facts
 from micro_projects.execution.money.funds.pledges.queries import sum_available
 from micro_projects.execution.money.funds.queries import total
 from micro_projects.execution.papers import deals
@@ -33,7 +33,6 @@ from micro_projects.proposals.proposal.redacted_text import redact_version
 from micro_projects.web import context
 
 MOST_PHOTOS = 4
-_PURPOSES = {"payment": "支付本项目款项。", "reimbursement": "垫付本项目费用，凭票报销。"}  # zh only
 
 
 class Register:
@@ -104,7 +103,7 @@ class Register:
                 if len(held) == 1
                 else {}
             )
-            return sole | {"text": rules.MOVES[kind]}
+            return sole | {"text": KINDS[kind].printed_move}
         if kind in ("acceptance", "handover"):
             return {} if self.is_activity else {"maintainer": self.find_maintainer()}
         return self._propose_payment(deal) if kind == "payment" else {}
@@ -207,7 +206,7 @@ def _explain(paper: Paper) -> str:
     others = [line.amount for line in list_typed_lines(paper)]
     if paper.kind == "comparison" and others and paper.amount < min(others):
         return f"共{len(others) + 1}家报价，该单位报价最低。"  # zh only
-    return _PURPOSES.get(paper.kind, "")
+    return KINDS[paper.kind].printed_reason
 
 
 def _describe_work(register: Register, standing: Standing, paper: Paper) -> dict[str, Any]:
@@ -222,7 +221,7 @@ def _describe_work(register: Register, standing: Standing, paper: Paper) -> dict
         "accepted_on": None if paper.kind == "acceptance" else standing.accepted_on or pending,
         "warranty": f"{standing.warranty_months}个月" if standing.warranty_months else "",  # zh only
         "maintainer": paper.maintainer or register.find_maintainer(),
-        "outcome": "已停止，未完成" if paper.kind == "account" and paper.is_partial else outcome,  # zh only
+        "outcome": "已停止，未完成" if to_fact(paper).is_stopped else outcome,  # zh only
     }
 
 
@@ -262,13 +261,13 @@ def _list_quotations(papers: Sequence[Paper]) -> Iterator[tuple[object, ...]]:
 
 
 def _list_payments(entered: Sequence[ProjectFact]) -> Iterator[tuple[object, ...]]:
-    for number, fact in enumerate((fact for fact in sort_facts(entered) if fact.kind in rules.MOVES), 1):
+    for number, fact in enumerate((fact for fact in sort_facts(entered) if fact.kind in MOVING_MONEY), 1):
         yield (
             fact.party,
             number,
             fact.day.isoformat(),
-            rules.MOVES[fact.kind],
-            -fact.amount if fact.kind == "refund" else fact.amount,
+            KINDS[fact.kind].printed_move,
+            fact.amount if KINDS[fact.kind].pays else -fact.amount,
         )
 
 

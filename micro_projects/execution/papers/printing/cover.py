@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from typing import Any
 
 from micro_projects.community.places.models import Place
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing.descriptions import describe_community
-from micro_projects.execution.papers.printing.rules import MOVES
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import Money
 from micro_projects.web import context
@@ -22,7 +22,7 @@ def gather(community: Place, claims: Sequence[tuple[Project, Paper]]) -> dict[st
         "claim_count": len(claims),
         "receipt_count": sum(len(paper.lines) for paper in papers) or None,
         "claims": [
-            (project.title, number, project.code, paper.party, MOVES[paper.kind], paper.amount)
+            (project.title, number, project.code, paper.party, KINDS[paper.kind].printed_move, paper.amount)
             for number, (project, paper) in enumerate(claims, 1)
         ],
     }

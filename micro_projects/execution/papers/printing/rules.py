@@ -36,11 +36,8 @@ FORMS = {kind: name for kind, name in TEMPLATES.items() if kind in KINDS} | {
     "release": N_("退还质保金申请单")
 }
 """By the kind of paper that it becomes. A release is requested like any payment."""
-REPEATED = (*PAYING, "contract", "change", "handover")
-"""A project can have several drafts of these. Another form is printed from its one draft again."""
 APPLYING = ("screened_in", "deliberating", "deferred", "advanced", "on_ballot", "selected", "reconsidering")
 """The states in which a proposal's application can be printed."""
-MOVES = {"payment": "付款", "reimbursement": "报销", "release": "退还质保金", "refund": "退款"}  # zh only
 _LINE_LENGTH = 36
 
 

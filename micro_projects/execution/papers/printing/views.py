@@ -13,6 +13,7 @@ from micro_projects.community.files.rules import WIDTHS
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.papers import refusals
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.facts import to_fact
@@ -85,6 +86,7 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
             saved=draft if "ready" in request.args and draft and queries.find_code(draft) else None,
             exceeded=rules.find_exceeded(register.standing, to_fact(draft)) if draft else None,
             FORMS=rules.FORMS,
+            pays=KINDS[kind].pays,
             drafts=[
                 row
                 for row in register.drafts
@@ -192,7 +194,7 @@ def _find_draft(project: Project, kind: str) -> Paper | None:
     drafts = {str(row.id): row for row in list_unconfirmed(project.id, is_draft) if not row.corrects_id}
     if wanted := request.args.get("draft"):
         return require_found(drafts.get(wanted), refusals.NO_DRAFT)
-    return None if kind in rules.REPEATED else next(iter(drafts.values()), None)
+    return None if KINDS[kind].is_repeated else next(iter(drafts.values()), None)
 
 
 def _render_template_page(area: Place, kind: str, form: TemplateForm, refused: Refused | None) -> str:
