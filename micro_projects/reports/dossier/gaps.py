@@ -36,14 +36,16 @@ class Gap(NamedTuple):
 
 
 def list_gaps(records: Records) -> list[Gap]:
-    """Return what a finished folder needs. An other record that begins with a document's name stands for it."""
+    """Return what a finished folder needs. An other record that begins with a document's name stands for one."""
     project, code = records.project, records.project.code
     filed = [entry.text for entry in records.papers if entry.fact.kind == "note"]
     gaps = list(_find_missing_papers(records))
     for name in _name_missing_scans(records):
         with force_chinese():
             words = translate_message(name)
-        if not any(text.startswith(words) for text in filed):
+        if note := next((text for text in filed if text.startswith(words)), None):
+            filed.remove(note)  # two sessions of one day, or contracts of one amount, have the same name
+        else:
             gaps.append(Gap(name, url_for("projects.papers", code=code, kind="note", text=words)))
     for notice, postings, _hash in records.notices:
         name = build_message(N_("公示%(code)s的张贴照片"), code=notice.code)

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
+from builders import papers
 from builders.old_purchases import accept_purchase, receipt, release_claim, store_purchase
 from builders.projects import SUPERVISOR
 from builders.proposals import TEXT
@@ -92,6 +93,15 @@ def test_honest_activity_has_no_lead_and_keeps_its_sheet_private(works, forms):
     (row,) = read_receipts(forms)
     assert (row["seller"], row["title"], row["total_cny"]) == ("街坊茶点铺", "茶点", "5801.00")
     assert findings() == []
+
+
+def test_an_other_record_stands_only_for_the_one_missing_sheet_that_it_begins_with(works, forms):
+    works.born(COST, "service")
+    record_activity(forms, (1,))
+    name = f"{works.today().isoformat()}活动的签到表"
+    for text, missing in ((f"尚未找到{name}", 2), (f"{name}（上午）", 1), (name, 0)):
+        papers.record(works, papers.paper(works, "note", text=text))
+        assert forms.open("worker1", "/dossier").text.count(f"添加：{name}") == missing
 
 
 def test_seller_in_authors_household_is_a_lead_that_reveals_no_tie(works, forms):
