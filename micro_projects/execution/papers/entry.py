@@ -18,6 +18,7 @@ from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
+from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.names import is_same_name
 from micro_projects.execution.papers import actions, deals, pile_queries, queries, refusals, signers
@@ -144,9 +145,8 @@ class Entry:
             elif not standing.contracts:
                 values["party"] = standing.party
         elif code == "handover":
-            values["maintainer"] = queries.find_maintainer(
-                self.project.id
-            ) or queries.find_promised_maintainer(self.project)
+            named = queries.find_maintainer(self.project.id)
+            values["maintainer"] = or_blank(named or queries.find_promised_maintainer(self.project))
         elif len(standing.in_force) == 1:
             values["deal"] = standing.in_force[0].deal
         part = self._keep(self._build(code, formdata=None, data=values | kind.propose(standing)))

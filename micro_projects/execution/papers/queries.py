@@ -82,8 +82,8 @@ def find_replacement(paper_id: int) -> Paper | None:
 
 
 def find_maintainer(project_id: int) -> str:
-    """Return who looks after the result, as the latest acceptance or handover that names anybody says."""
-    query = select(Paper.maintainer).where(
+    """Return who looks after the result, as the latest acceptance or handover that names anybody says in public."""
+    query = select(facts.select_public(Paper.maintainer)).where(
         Paper.project_id == project_id, Paper.maintainer != "", facts.STANDS
     )
     return db.session.scalar(query.order_by(Paper.day.desc(), Paper.kind.desc()).limit(1)) or ""

@@ -14,6 +14,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.disclosure.masks.rules import PLACEHOLDERS
+from micro_projects.execution.papers.queries import find_maintainer
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.description_queries import apply_description
@@ -118,13 +119,17 @@ def _render_entry_page(code: str, refused: Refused | None = None) -> ResponseRet
     if entry.past.any_withheld or wish in PLACEHOLDERS:
         source = queries.source(entry.past.project_id)
         wish = apply_description(source.project, redact_version(source.text)).wish if source.text else wish
+    project_page = page_queries.load_project_page(code, with_background=True)
+    is_from_screen = project_page.acceptance and not project_page.project.on_paper
     page = render_template(
         "supervision/library/past.html",
         past=entry.past,
         wish=wish,
         code=code,
         place=entry.place,
-        project_page=page_queries.load_project_page(code, with_background=True),
+        project_page=project_page,
+        # A paper's text may have been redacted since it was copied.
+        maintainer=entry.past.maintainer if is_from_screen else find_maintainer(entry.past.project_id),
         kinds=KINDS,
         verdicts=VERDICTS,
         quantity=quantity(entry.past.quantity) if entry.past.quantity else "",

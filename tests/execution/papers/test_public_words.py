@@ -5,10 +5,13 @@ from io import BytesIO
 
 import pytest
 from docx import Document
+from sqlalchemy import select
 
 from builders import papers
 from builders.objections import Objecting
 from builders.papers import paper
+from micro_projects.disclosure.log.models import ContentPart
+from micro_projects.extensions import db
 from micro_projects.portal import weekly_money
 
 pytestmark = pytest.mark.founded
@@ -52,3 +55,20 @@ def test_a_settled_project_is_told_with_its_change_and_no_invented_start(approve
     report = Document(BytesIO(people.browser("officer").get("/reports/FT-LH/2026/annual.docx").data))
     (changes,) = (row.text for row in report.paragraphs if row.text.startswith("实施中的变更"))
     assert "增加排水沟" in changes
+
+
+def test_a_redacted_maintainer_leaves_the_warranty_page_and_the_library(approved):
+    works, visits, keeper = approved, Objecting(approved), "三栋独居的王大爷"
+    papers.record(
+        works,
+        paper(works, "contract", yuan=9_000),
+        paper(works, "acceptance", maintainer=keeper),
+        paper(works, "account", yuan=9_000),
+    )
+    pages = (f"/projects/{works.code}", f"/projects/{works.code}/warranty", f"/library/{works.code}")
+    assert all(keeper in visits.sees("", page) for page in pages)
+    for part in db.session.scalars(select(ContentPart).filter_by(body=keeper.encode())).all():
+        form = {"parts": [part.name], "ground": "personal", "reference": "第四十七条"}
+        case = visits.sends("officer", f"/disclosures/QH/{part.index}/withhold", **form)
+        visits.sends("district", f"{case}/confirm")
+    assert [page for page in pages if keeper in visits.sees("", page)] == []
