@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from itertools import chain
 from typing import Any, NamedTuple
 
 from flask import url_for
@@ -13,6 +14,7 @@ from micro_projects.execution.project.machine import STATES as PROJECT_STATES
 from micro_projects.kernel.actor import Actor
 from micro_projects.portal import current_community, pages, rules
 from micro_projects.portal.links import link
+from micro_projects.portal.overview import Overview
 from micro_projects.web.formatting import build_tel_url, last_minute
 
 MOST = 3
@@ -66,14 +68,14 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
         "acts": buttons,
         "place": place,
         "notices": context["running"][:MOST] if is_featured else [],
-        "projects": [*overview["running"], *overview["finished"]][:MOST] if is_featured else [],
+        "projects": list(chain(*overview.projects.values()))[:MOST] if is_featured else [],
         "schedule": context["schedule"] if is_featured else None,
         "years": _list_money_years(first.cycle.year, overview) if is_featured else [],
         "project_states": PROJECT_STATES,
     }
 
 
-def _list_money_years(year: int, overview: dict[str, Any]) -> list[int]:
+def _list_money_years(year: int, overview: Overview) -> list[int]:
     """Return the batch's year, once it has money, and the last one before it that finished a project."""
-    earlier = [row.year for row in overview["finished"] if row.year < year]
-    return [*([year] if overview["totals"].total else []), *earlier[:1]]
+    earlier = [row.year for row in overview.projects["finished"] if row.year < year]
+    return [*([year] if overview.totals.total else []), *earlier[:1]]

@@ -1,11 +1,19 @@
-"""On a phone, lists start with their content, and seconding does not reload the page."""
+"""On a phone, front pages stay short, lists start with their content, and seconding does not reload the page."""
 
 import pytest
 from playwright.sync_api import expect
 
+from builders.projects import Works
 from builders.proposals import Story
+from micro_projects.community.places.actions import add_place
+from micro_projects.community.places.queries import place
+from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support import axe
+from support.first_screen import find_long_front_pages
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.browser, pytest.mark.founded]
@@ -46,6 +54,23 @@ def test_first_proposal_and_running_notices_need_no_scrolling_or_unfolding(phone
     phone.get_by_label("按类别筛选").select_option("goods")
     phone.get_by_role("button", name="筛选").click()
     expect(phone.locator(".list-filters > summary strong")).to_have_count(1)
+
+
+def test_a_busy_communitys_front_pages_stay_short_and_keep_every_open_notice(phone, inside, clock, founded):
+    works = Works(inside, clock, founded)
+    works.begin()
+    project = works.born().project
+    with begin_write() as now:
+        for number in range(12):
+            post_notice(works.as_("officer"), "E6", project.subject, [], build_message("公示"), now, facts={})
+            add_place(CLOCK_ACTOR, place("FT"), "community", f"FT-N{number}", f"第{number}社区", "", now)
+    db.session.rollback()
+    assert find_long_front_pages(phone, "/", "/c/FT-LH") == {}
+    notices = phone.locator(".brief-notice a[href*='-E6']:visible")
+    assert 0 < notices.count() <= 3
+    phone.get_by_text("其余正在公示的事项").click()
+    expect(notices).to_have_count(12)
+    assert axe.find_problems(phone) == []
 
 
 def test_seconding_updates_the_page_in_place(phone, story):

@@ -164,5 +164,5 @@ def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
     assert "签字盖章的原件" not in visits.sees("resident02", "/letters")
     batch.meet_conditions(small)
     batch.clear_notice(small, "D2")
-    for url in ("/c/FT-LH", "/c/FT-LH/2026/proposals"):
+    for url in ("/", "/c/FT-LH/2026/proposals"):
         assert "已交付表决" in visits.sees("", url)

@@ -69,7 +69,8 @@ def test_the_money_of_a_year_adds_up_and_is_the_same_everywhere(app):
 
 def test_the_page_of_a_year_explains_the_sums_that_differ(app):
     client = app.test_client()
-    text = read_text(client, YEAR)
+    text = read_text(client, YEAR) + read_text(client, f"{YEAR}/batches").replace(".00", "")
+    assert f'href="{YEAR}/batches"' in client.get(YEAR).text
     for line in (
         "年初拨款 ¥350,000",
         "计划由居民决定用途的资金 ¥315,000",

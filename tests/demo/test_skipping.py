@@ -233,9 +233,10 @@ def test_the_resident_story_takes_few_statements_and_leaves_no_lead_or_overdue_s
     assert "第3批 · 一般程序" in home
     assert "第3批 · 简易程序" in visitor.get("/notices/FT-LH-2026B3-D3").text
     assert "本批征集已截止" in visitor.get("/c/FT-LH/2026B3/proposals/new").html
-    assert home.count("中秋邻里聚会") == 1
-    assert "青禾百货商店" in home
-    assert visitor.get("/c/FT-LH/projects").html.count('class="map-dot"') == 11
+    assert visitor.get("/").text.count("中秋邻里聚会") == 1
+    projects = visitor.get("/c/FT-LH/projects")
+    assert "青禾百货商店" in projects.text
+    assert projects.html.count('class="map-dot"') == 11
     visitor.client.cookies.clear()
     Visitor(visitor.client, "officer").sign_in(snapshot.PASSWORD)
     assert "审定提案" in visitor.get("/desk").text

@@ -158,7 +158,7 @@ def test_vote_claim_place_and_attendance_are_corrected_on_the_public_pages(app, 
 
     for amount, total in (("2010", "2,010"), ("2950", "2,950")):
         correct_claim(year, amount)
-        assert f"支出¥{total}" in reader.get(f"/c/{PLACE}").text
+        assert f"支出¥{total}" in reader.get(f"/c/{PLACE}/projects").text
         assert {row["code"]: row["paid_cny"] for row in read_rows(year, "projects")}[TEA] == f"{amount}.00"
 
     note_wrong_place(year)

@@ -97,6 +97,20 @@ def test_project_cards_include_all_years_and_imported_projects(inside, clock, fo
     assert "已安排，待拨付</dt><dd>¥48,000<" in client.get("/").text
 
 
+def test_front_pages_load_only_the_cards_that_they_show(inside, clock, founded, client):
+    story = VotingScenario(inside, clock, founded)
+    story.open_cycle()
+    story.propose("花园座椅", 10_000)
+
+    def load(url):
+        with record_statements() as statements:
+            titles = read_titles(client, url)
+        return titles, {name for name in ("closed_cost", "proposal_number") if name in str(statements)}
+
+    assert load("/c/FT-LH") == ([], set())
+    assert load("/") == (["花园座椅"], {"proposal_number"})
+
+
 def test_notice_list_and_shared_result_give_outcomes_and_amounts(inside, clock, founded, client):
     story = VotingScenario(inside, clock, founded)
     story.open_cycle()

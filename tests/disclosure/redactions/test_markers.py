@@ -35,7 +35,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 MARKER = "鲸鲨"
 SIGNED = {"content_part.body", "log_entry.sentence_facts"}
 RECORD_PAGES = (
-    *("/c/FT-LH", "/proposals/{code}", "/proposals/{code}/versions/1", "/projects/{code}", "/letters"),
+    *("/", "/proposals/{code}", "/proposals/{code}/versions/1", "/projects/{code}", "/letters"),
     *("/search?q={code}", "/pass-on/proposal/{code}", "/api/v1/proposals/{code}", "/api/v1/projects/{code}"),
 )
 

@@ -63,7 +63,7 @@ def test_pause_is_told_everywhere_and_changes_no_deadline(works, forms, on_paper
 
     headline = f"{short_day(since)}起暂停，预计{short_day(resumes_on)}恢复"
     dates = f"预计{short_day(finishes_on)}完成；合同约定{short_day(until)}完成"
-    for url in (f"/projects/{code}", "/c/FT-LH/projects", "/c/FT-LH", f"/pass-on/photo/{code}-V1"):
+    for url in (f"/projects/{code}", "/c/FT-LH/projects", "/", f"/pass-on/photo/{code}-V1"):
         text = forms.read(url).text
         assert [part for part in (headline, REASON, dates) if part not in text] == [], url
     page = forms.read(f"/projects/{code}").text

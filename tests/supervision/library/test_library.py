@@ -58,8 +58,8 @@ def test_library_filters_by_text_kind_and_area_and_shows_actual_cost(works: Work
     assert "实际支出¥14,000.00" in text(client, f"/library/{works.code}")
 
 
-def test_home_and_community_pages_show_recently_finished_project(works: Works, client: Client) -> None:
-    for path in ("/", "/c/FT-LH"):
+def test_home_and_projects_pages_show_recently_finished_project(works: Works, client: Client) -> None:
+    for path in ("/", "/c/FT-LH/projects"):
         page = text(client, path)
         assert f'/projects/{works.code}"' in page, path
         assert "支出¥14,000" in page, path

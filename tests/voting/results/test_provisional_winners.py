@@ -13,7 +13,7 @@ def test_every_page_calls_a_winner_provisional_until_adoption(voting: VotingScen
     voting.cast_many([[winner]] * 25)
     voting.close()
     own_page = f"/proposals/{winner}"
-    paths = [own_page, "/c/FT-LH/2026/proposals", "/c/FT-LH/2026", "/c/FT-LH"]
+    paths = [own_page, "/c/FT-LH/2026/proposals", "/c/FT-LH/2026", "/"]
 
     def read_labels():
         texts = [client.get(path).text for path in paths]

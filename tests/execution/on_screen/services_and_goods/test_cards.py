@@ -23,7 +23,7 @@ def test_a_purchase_names_the_shop_and_shows_its_photo(inside, clock, founded, c
     works.born(Money.yuan(6_000), "service")
     store_purchase(works, pays_seller=pays_seller)
     card = db.session.execute(select_cards(works.project.place_id, works.now)).one()
-    page = client.get("/c/FT-LH").text
+    page = client.get("/").text
     assert "收款方：街坊茶点铺" in page
     assert card.contractor not in page.partition('class="cards"')[2].partition("</ul>")[0]
     assert card.photo in page
@@ -38,4 +38,4 @@ def test_a_terminated_projects_proposal_no_longer_reads_as_approved(works, forms
     assert "项目已终止" not in client.get("/c/FT-LH/2026/proposals").text
     forms.submit("officer", "/terminate")
     assert "项目已终止" in client.get("/c/FT-LH/2026/proposals").text
-    assert "项目已终止" in client.get("/c/FT-LH").text
+    assert "项目已终止" in client.get("/").text
