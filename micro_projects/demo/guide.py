@@ -26,7 +26,7 @@ from micro_projects.community.people.sign_in.resident_rules import NO_PASSWORD
 from micro_projects.community.people.sign_in.sessions import sign_out
 from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.community.places import queries as place_queries
-from micro_projects.demo import casting, english, journey, moving, phases, positions
+from micro_projects.demo import casting, english, journey, monthly_table, moving, phases, positions
 from micro_projects.demo.stories import (
     auditor as auditor_story,
 )
@@ -44,6 +44,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.portal import current_community
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.reports.export_views import send_export
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.i18n.locale import language
@@ -74,7 +75,7 @@ _STORY = "demo_story"
 """The session key of the role that the visitor chose in the bar. Who signs in with a password is not guided."""
 _ROLES = {
     "resident": (N_("我是居民"), N_("为身边的小事提个建议，听听邻居的意见，见证提案落地。")),
-    "worker": (N_("我是工作人员"), N_("打印填好的表单，签字后拍照上传，得到整本项目档案。")),
+    "worker": (N_("我是工作人员"), N_("打印填好的表单，签字后拍照上传，得到项目档案和填好的街道月报表。")),
     "moderator": (N_("我是召集人"), N_("主持会议、签署纪要，并查看会议决定的公示。")),
     "auditor": (N_("我是审计员"), N_("根据疑点核查证据，提出问题并查看答复。")),
 }
@@ -229,6 +230,12 @@ def guide() -> ResponseReturnValue:
     )
 
 
+@bp.get("/demo/blank-table.xlsx")
+@allow("front.read")
+def download_blank_table() -> ResponseReturnValue:
+    return send_export(monthly_table.FILE_NAME, monthly_table.build_blank)
+
+
 @bp.post("/demo/enter")
 @allow("people.sign_in")
 def enter_as() -> ResponseReturnValue:
@@ -350,7 +357,7 @@ def go_on(place: str) -> ResponseReturnValue:
     return redirect(url_for("demo.guide", skipped=place, proposal=followed), 303)
 
 
-@bp.post("/demo/simulate/<any(meeting, signatures, answers, sheet):work>")
+@bp.post("/demo/simulate/<any(meeting, signatures, answers, sheet, table):work>")
 @allow("front.read")
 def simulate(work: str) -> ResponseReturnValue:
     """Have simulated colleagues do their part of a staff story, and redirect to their progress."""
@@ -362,6 +369,7 @@ def simulate(work: str) -> ResponseReturnValue:
         "signatures": (casting.MEILIN, colleagues.sign_minutes),
         "answers": (casting.LIANHUA, colleagues.answer_finding),
         "sheet": (casting.LIANHUA, colleagues.upload_account),
+        "table": (casting.LIANHUA, colleagues.set_up_table),
     }[work]
     moving.start_simulation(current_app.app_context().app, _get_cast(cast.code).code, run)
     return redirect(url_for("demo.guide", resume=1), 303)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 from typing import Any
 
-from micro_projects.demo import sheets, small_purchase
+from micro_projects.demo import monthly_table, sheets, small_purchase
 from micro_projects.demo.executing import FIRMS, Work
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Value
@@ -81,6 +81,15 @@ def upload_sheet(stage: Stage, code: str, kind: str, owner: str = "") -> tuple[P
         photo, signers = sheets.photograph_form(project, draft, stage.clock.at, owner)
     files = {"files": ("signed.jpg", photo, "image/jpeg")}
     return stage.by("worker1").submit(f"/c/{stage.cast.code}/scans", "/upload", files), signers
+
+
+def set_up_table(stage: Stage) -> None:
+    """As the officer, upload the sub-district's blank table and accept what was found in it."""
+    officer = stage.by("officer")
+    file = {"file": (monthly_table.FILE_NAME, monthly_table.build_blank())}
+    subdistrict = stage.cast.code.partition("-")[0]
+    found = officer.submit(f"/reports/{subdistrict}/tables", "/tables", file)
+    officer.send(found, "/tables", name=monthly_table.NAME)
 
 
 def _describe_signing(stage: Stage, signers: dict[int, str]) -> dict[str, Value]:

@@ -110,6 +110,7 @@ def _deliver(stage: Stage, codes: Sequence[str], present: datetime) -> None:
         paperwork.pay(stage, work)
     watching.report(stage, on_paper)
     paperwork.file_form(stage, handrails, "account")
+    paperwork.set_up_table(stage)
     stage.go(max(stage.clock.at, opens + timedelta(minutes=5)))
     _wait_for_last_working_day(stage, present)
     executing.award(stage, paving)

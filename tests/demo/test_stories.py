@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from io import BytesIO
 
 import pytest
 from flask import Flask
+from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 
+from micro_projects.demo.showcase_ideas import AWAITING_ACCOUNT
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.ops import doctor
 from micro_projects.reports.dossier.gaps import list_gaps
@@ -121,7 +124,7 @@ def play_resident(visitor: Newcomer) -> str:
 
 
 def play_worker(visitor: Newcomer) -> None:
-    """Print the final account, enter its signed sheet, confirm it as a colleague and open the dossier."""
+    """Print the final account, enter its signed sheet, confirm it, and get the dossier and the filled table."""
     page = visitor.page
     visitor.enter("worker")
     visitor.expect_step(1)
@@ -142,12 +145,24 @@ def play_worker(visitor: Newcomer) -> None:
     visitor.expect_step(5)
     visitor.submit("[action$='/confirm']")
     visitor.expect_step(6)
+    visitor.press(".demo-story a[href$='/payables']")
+    expect(visitor.main).to_contain_text("¥1,299.45")
     visitor.press(".demo-next")
     visitor.expect_step(7)
     link = visitor.strip.locator("a[href*='dossier.pdf']").get_attribute("href")
     assert page.request.get(link or "").body().startswith(b"%PDF")
+    if visitor.strip.get_by_role("button").count():  # the demo lacks the table
+        visitor.let_others_act()
+    else:
+        visitor.press(".demo-next")
+    visitor.expect_step(8)
+    with page.expect_download() as download:
+        visitor.strip.locator("a[href*='/tables/']").click()
+    sheet = load_workbook(BytesIO(download.value.path().read_bytes()), data_only=True).active
+    (roof,) = (row for row in sheet.values if AWAITING_ACCOUNT.title in row)
+    assert roof[5:10] == (40_000, 37_200, 37_200, 37_200, "已办结")
     page.goto("/projects/FT-LH-2026-002")
-    visitor.expect_step(7)
+    visitor.expect_step(8)
 
 
 def play_moderator(visitor: Newcomer) -> None:
@@ -196,7 +211,7 @@ def play_auditor(visitor: Newcomer) -> None:
     expect(visitor.page.locator(".glance-totals li:has(.sign-finding) strong")).not_to_have_text("0")
 
 
-def test_a_worker_takes_a_form_to_a_complete_dossier(
+def test_a_worker_takes_a_form_to_a_complete_dossier_and_the_offices_table(
     app: Flask, page: Page, finish_skip: Callable[[], None]
 ) -> None:
     visitor = Newcomer(page, finish_skip, "zh")

@@ -56,6 +56,14 @@ def upload_account(stage: Stage) -> None:
         paperwork.upload_sheet(stage, code, "account")
 
 
+def set_up_table(stage: Stage) -> None:
+    """Have the sub-district set up its monthly table, unless it has."""
+    with stage.app.app_context():
+        is_missing = worker.find_table() is None
+    if is_missing:
+        paperwork.set_up_table(stage)
+
+
 def _submit_form(stage: Stage, person_id: int, url: str, action: str, answers: Answers) -> None:
     with stage.app.app_context():
         login = db.session.get_one(Account, person_id).login
