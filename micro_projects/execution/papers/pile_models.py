@@ -28,7 +28,7 @@ class Pile(Base):
     is_doubtful: Mapped[bool] = mapped_column(default=False)
     """Whether a page since that sheet could be another sheet whose code is covered."""
     files: Mapped[list[PileFile]] = relationship(
-        cascade="all, delete-orphan", order_by="PileFile.position", lazy="selectin"
+        cascade="all, delete-orphan", order_by="PileFile.position", lazy="joined"
     )
 
     @property

@@ -92,7 +92,7 @@ def load_projects(place_id: int) -> dict[int, Project]:
 def list_piles(place_id: int, person_id: int, *conditions: ColumnElement[bool]) -> Sequence[Pile]:
     """Return a clerk's piles, the one last worked on first."""
     query = select(Pile).filter_by(place_id=place_id, by_id=person_id).where(*conditions)
-    return db.session.scalars(query.order_by(Pile.touched_at.desc(), Pile.id.desc())).all()
+    return db.session.scalars(query.order_by(Pile.touched_at.desc(), Pile.id.desc())).unique().all()
 
 
 def find_sheets(codes: Collection[str]) -> Sequence[PrintedSheet]:
