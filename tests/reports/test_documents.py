@@ -23,6 +23,7 @@ from builders.visitors import Visits
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.open_data import export
 from micro_projects.disclosure.open_data.tables import tables
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.execution.imported.ledger_parser import read_ledger
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.news import list_news
@@ -131,7 +132,7 @@ def test_a_recovery_is_a_negative_payment_until_it_is_reversed(works, tmp_path):
     for column in ("paid_cny", "stands_cny"):  # programs written for 1.1.0 subtract repayments themselves
         assert sum(Decimal(row[column]) for row in payments) - 200 == Decimal(project["paid_cny"])
     assert project["recovered_cny"] == "200.00"
-    as_released = replace(export.dataset(works.founded.place(), 2026), without_repayments=True)
+    as_released = replace(export.dataset(works.founded.place(), 2026), version=Version.V0_2)
     assert [row["number"] for row in tables.rows(as_released, "payments")] == [1, 2, 3]
 
     month = f"{works.today():%Y-%m}"

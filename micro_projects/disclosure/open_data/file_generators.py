@@ -12,6 +12,7 @@ from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables import rounds as table_rounds
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Make = Callable[[Dataset], bytes | None]
 
@@ -42,7 +43,7 @@ MAKERS: dict[str, Make] = dict(_list_generators())
 
 def names(data: Dataset) -> list[str]:
     """Return the names of all data files a cycle may currently have, in display order."""
-    listed = (name for name in MAKERS if not (data.before_papers and name.startswith("papers.")))
+    listed = (name for name in MAKERS if data.version >= Version.V2_0 or not name.startswith("papers."))
     return [*listed, *table_rounds.names(data)]
 
 

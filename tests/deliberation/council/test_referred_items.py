@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, timedelta
 from pathlib import Path
-from zipfile import ZipFile
 
 import pytest
-from verification.verifying.bench import with_manifest, zipped
-from verification.verifying.conftest import finding_codes, run_verifier
 
 from builders import conditions
 from builders.council import Council, FakeAgendaSource
@@ -28,6 +26,9 @@ from micro_projects.deliberation.council.convening import actions as convening_a
 from micro_projects.deliberation.council.convening.next_steps import CONVENE
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.open_data import export
+from micro_projects.disclosure.open_data.tables import tables
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.kernel.hooks import NO_KIND
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link, OpenRecord
@@ -186,14 +187,8 @@ def test_open_data_has_the_result_of_a_round_that_the_council_resolved(
     (row,) = read_open_data_table("rounds.csv")
     assert (row["winners"], row["spent_cny"], bool(row["adopted_at"])) == ("1", "18000.00", True)
     assert verify_bundle(council, "FT-LH/2026", tmp_path) == []
-
-    with ZipFile(tmp_path / "b.zip") as opened:
-        files = {name: opened.read(name) for name in opened.namelist()}
-    before = files["data/rounds.csv"].replace(f",1,18000.00,,{row['adopted_at']},".encode(), b",,,,,")
-    ended, report = run_verifier(
-        zipped(with_manifest(files | {"data/rounds.csv": before}), tmp_path / "older.zip")
-    )
-    assert (ended, ("readable", "table_earlier") in finding_codes(report, "cannot")) == (3, True)
+    first_version = replace(export.dataset(council.founded.place(), 2026), version=Version.V0_1)
+    assert [row["winners"] for row in tables.rows(first_version, "rounds")] == [None]
 
 
 def test_deferred_council_choice_mentions_no_residents_vote(council: Council) -> None:

@@ -10,6 +10,7 @@ from disclosure.open_data.test_project_lifecycle import CODE, A, B, Log, compile
 
 from micro_projects.disclosure.open_data.export import PAYING
 from micro_projects.disclosure.open_data.tables import tables
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.execution.on_screen.payments.advance_actions import CAME_BACK_UNDER
 
 CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "FT-LH-2026-003"
@@ -142,7 +143,7 @@ def test_voided_council_vote_is_omitted_from_later_outcome() -> None:
     log.tell("session.minutes", about=f"{CYCLE}-S02", of="session", decided=decided)
     outcomes = [(row["stage"], row["council_yes"], row["council_no"]) for row in rows(log, "proposals")]
     assert outcomes[:2] == [("not_advanced", "", ""), ("advanced", "15", "2")]
-    assert next(tables.rows(replace(log.data, undone_stands=True), "proposals"))["council_yes"] == 15
+    assert next(tables.rows(replace(log.data, version=Version.V0_1), "proposals"))["council_yes"] == 15
 
 
 def add_result_notice(log: Log) -> Log:
@@ -192,7 +193,7 @@ def test_progress_resets_when_contractor_is_replaced() -> None:
     log = build_replacement_log()
     (row,) = rows(log, "projects")
     assert (row["contractor_name"], row["progress_percent"]) == (A["name"], "")
-    assert replace(log.data, earlier=True).lives[CODE].percent == 50
+    assert replace(log.data, version=Version.V0_1).lives[CODE].percent == 50
     assert (
         rows(log.tell("project.milestone", milestone=1, percent=40), "projects")[0]["progress_percent"]
         == "40"
@@ -233,10 +234,9 @@ def test_pending_proposals_are_not_funded_if_voided_round_is_not_repeated() -> N
     assert stages(log) == ["approved", "not_funded", "not_funded"]
 
 
-def test_legacy_bundle_attributes_repayment_to_older_of_equal_advances() -> None:
+def test_repayment_of_equal_advances_goes_to_the_terminated_contract() -> None:
     log = build_equal_advances_log("money.terminate").move("money.reclaim", ("paid", "pool", 1_000))
-    for data, contractor in ((log.data, A), (replace(log.data, firms_mixed=True), B)):
-        assert data.lives[CODE].transactions[-1].firm == contractor
+    assert log.data.lives[CODE].transactions[-1].firm == A
 
 
 def test_advance_counts_as_owed_again_after_repayment_is_reversed() -> None:

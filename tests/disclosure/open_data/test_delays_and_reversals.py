@@ -21,13 +21,11 @@ from micro_projects.disclosure.open_data.ocds import merge, oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.value_formats import instant
+from micro_projects.disclosure.open_data.tables.versions import Version
 
-FLAGS = ("undone_stands", "with_advances", "only_counted", "rough", "firms_mixed", "earlier")
 
-
-def build_legacy_datasets(log: Log) -> list[Dataset]:
-    """As the bundles of each earlier version have it."""
-    return [replace(log.data, **{flag: True}) for flag in FLAGS]
+def build_first_version(log: Log) -> Dataset:
+    return replace(log.data, version=Version.V0_1)
 
 
 def get_implementation(data: Dataset) -> dict[str, Any]:
@@ -50,9 +48,7 @@ def test_milestone_due_dates_include_pauses_and_variations() -> None:
     log.tell("project.milestone", milestone=1, percent=50).tell("project.resume", days=2, reason="天晴")
     assert get_milestone_due_dates(log.data) == [["03-28", "04-02"]] * 2
     assert_files_valid(log.data, "moved")
-    assert all(
-        get_milestone_due_dates(data) == [["03-18", "03-28"]] * 2 for data in build_legacy_datasets(log)
-    )
+    assert get_milestone_due_dates(build_first_version(log)) == [["03-18", "03-28"]] * 2
 
 
 def certificates(data: Dataset) -> list[str]:
@@ -73,9 +69,9 @@ def test_overturned_acceptance_is_not_a_completion_certificate(became: str) -> N
     log.tell("notice.E3", notice=f"{CODE}-E3.3", number=2)
     log.tell("project.moved", became="settling", was="accepted")
     assert certificates(log.data) == [f"{CODE}-E3.3"]
-    for data in build_legacy_datasets(log):
-        assert len(certificates(data)) == 3
-        assert len(releases.of_project(data, CODE)) == len(releases.of_project(log.data, CODE)) - 1
+    data = build_first_version(log)
+    assert len(certificates(data)) == 3
+    assert len(releases.of_project(data, CODE)) == len(releases.of_project(log.data, CODE)) - 1
 
 
 def test_overdue_table_lists_each_step_with_responsible_role() -> None:
@@ -91,9 +87,9 @@ def test_overdue_table_lists_each_step_with_responsible_role() -> None:
         ("return", "affairs auditor"),
         ("round.keepers_late", ""),
     ]
-    for data in build_legacy_datasets(log):
-        steps = [(row["step"], row["holder"]) for row in tables.rows(data, "overdue")]
-        assert steps == [("forum", None), ("round", "worker")]
+    data = build_first_version(log)
+    steps = [(row["step"], row["holder"]) for row in tables.rows(data, "overdue")]
+    assert steps == [("forum", None), ("round", "worker")]
 
 
 @pytest.mark.parametrize("since", [(), ("round.voided",)])
@@ -106,8 +102,8 @@ def test_low_turnout_round_is_exported_as_resolved_by_council(
     for kind in ("round.too_few", *since):
         log.tell(kind, **of_round)
     assert [row["resolve_by"] for row in rows(log, "rounds")] == ["council"]
-    for data in (replace(log.data, as_frozen=True), *build_legacy_datasets(log)):
-        assert [row["resolve_by"] for row in tables.rows(data, "rounds")] == ["residents"]
+    data = build_first_version(log)
+    assert [row["resolve_by"] for row in tables.rows(data, "rounds")] == ["residents"]
 
 
 @pytest.mark.parametrize("again", [False, True])
@@ -120,9 +116,15 @@ def test_letter_box_time_counts_only_after_latest_notice_extension(again: bool) 
         log.tell(kind, notice=notice)
     last = instant(log.data.newest) if again else ""
     assert rows(log, "notices")[0]["letter_box_at"] == last != first
-    for data in (
-        replace(log.data, first_box=True),
-        replace(log.data, as_frozen=True),
-        *build_legacy_datasets(log),
-    ):
-        assert next(tables.rows(data, "notices"))["letter_box_at"] == first
+    data = build_first_version(log)
+    assert next(tables.rows(data, "notices"))["letter_box_at"] == first
+
+
+def test_version_2_0_still_ends_the_contract_of_a_party_with_a_longer_name() -> None:
+    log = Log()
+    papers = (("contract", "王建国", 15_000), ("contract", "王建", 3_000), ("ending", "王建", 0))
+    for number, (kind, party, yuan) in enumerate(papers, 1):
+        facts = {"paper_kind": kind, "counterparty": party, "fen": yuan * 100}
+        log.tell("project.paper", number=number, happened_on=f"2026-03-0{number}", **facts)
+    assert log.data.lives[CODE].sum_contracts() == (1_500_000, 0)
+    assert replace(log.data, version=Version.V2_0).lives[CODE].sum_contracts() == (300_000, 0)

@@ -27,6 +27,7 @@ from disclosure.open_data.test_project_lifecycle import (
 from micro_projects.disclosure.open_data.ocds import merge, oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 
 def withheld(log: Log, kind: str, number: int = 1) -> Log:
@@ -41,8 +42,8 @@ def overview(log: Log) -> dict[str, Any]:
 
 
 def legacy_column(log: Log, table: str, column: str) -> list[Any]:
-    """What a bundle of the version before holds."""
-    return [row[column] for row in tables.rows(replace(log.data, rough=True), table)]
+    """What a bundle of release 0.1.0 holds."""
+    return [row[column] for row in tables.rows(replace(log.data, version=Version.V0_1), table)]
 
 
 def signed() -> Log:
@@ -166,8 +167,7 @@ def test_ended_contracts_unfinished_milestone_is_exported_as_not_met(ending: str
     log = signed().tell("project.milestone", milestone=1, percent=50).tell(ending)
     assert statuses(log.data) == [["met", "notMet"]] * 2
     assert_files_valid(log.data, ending)
-    for flag in ("undone_stands", "with_advances", "only_counted", "rough", "firms_mixed", "earlier"):
-        assert statuses(replace(log.data, **{flag: True})) == [["met", "scheduled"]] * 2
+    assert statuses(replace(log.data, version=Version.V0_1)) == [["met", "scheduled"]] * 2
     assert "notMet" not in str(statuses(withheld(log, "project.milestone").data))
 
 

@@ -13,6 +13,7 @@ import sqlalchemy as sa
 from micro_projects.disclosure.open_data.feeds import atom, calendars
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 ZONE = ZoneInfo("Asia/Shanghai")
 WHERE = DatasetScope("FT-LH", "莲花社区", "Lianhua", "FT", "福田坊街道", 2026, "https://example.test")
@@ -168,5 +169,5 @@ def test_a_meeting_has_an_end_except_in_old_bundles(is_old_bundle: bool) -> None
     call = Disclosure(
         1, 0, at, "session.called", "session", "FT-LH-2026-S01", "", {"starts_at": at.isoformat()}, {}
     )
-    body = calendars.sessions(Dataset(WHERE, [call], with_method=is_old_bundle))
+    body = calendars.sessions(Dataset(WHERE, [call], version=Version.V1_2 if is_old_bundle else Version.V1_3))
     assert (b"DTEND:20260305T130000Z" in body) is not is_old_bundle

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import csv
-import io
 import re
 from collections.abc import Callable
 from datetime import timedelta
+from functools import partial
 from pathlib import Path
 from typing import Any
 from zipfile import ZipFile
@@ -27,6 +26,9 @@ from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.disclosure.open_data import export
+from micro_projects.disclosure.open_data.tables.dataset import Dataset
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.signing import keys as signing_keys
@@ -43,6 +45,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 YEAR = "FT-LH/2026"
+OTHER_TABLE = {("readable", "table_other")}
 Verify = Callable[[str], Any]
 
 
@@ -135,58 +138,56 @@ def test_fully_redacted_contract_does_not_fail_final_account_check(works: Works,
     assert ("ledger", "no_facts") in finding_codes(report, "cannot")
 
 
-def test_project_stage_as_older_version_wrote_it_is_noted_not_failed(
-    works: Works, verify: Verify, tmp_path: Path
+def check_changed_file(tmp_path: Path, name: str, old: bytes, new: bytes) -> set[tuple[str, str]]:
+    """Return the findings about the last bundle once a value in one of its data files is changed."""
+    with ZipFile(tmp_path / "bundle.zip") as opened:
+        files = {path: opened.read(path) for path in opened.namelist()}
+    assert old in files[f"data/{name}"]
+    files[f"data/{name}"] = files[f"data/{name}"].replace(old, new)
+    return finding_codes(run_verifier(zipped(with_manifest(files), tmp_path / "b.zip"))[1])
+
+
+def list_earlier_files(report: Any) -> set[str]:
+    assert report["findings"] == []
+    return {line["where"] for line in report["cannot"] if line["code"] == "table_earlier"}
+
+
+def test_a_bundle_of_each_format_version_verifies_but_no_other_value_does(
+    works: Works, verify: Verify, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     works.to_execution().verified(1, 2).accepted().pass_days(14)
-    assert verify(works.code)["findings"] == []
-    with ZipFile(tmp_path / "bundle.zip") as opened:
-        files = {name: opened.read(name) for name in opened.namelist()}
-    for stage, status, code in ((b"accepted", 3, "table_earlier"), (b"closed", 1, "table_other")):
-        table = files["data/projects.csv"].replace(b",settling,", b"," + stage + b",")
-        ended, report = run_verifier(
-            zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip")
-        )
-        assert ended == status
-        assert ("readable", code) in finding_codes(report) | finding_codes(report, "cannot")
+    assert list_earlier_files(verify(works.code)) == set()
+    assert check_changed_file(tmp_path, "projects.csv", b",settling,", b",accepted,") == OTHER_TABLE
+    for version in sorted(Version, reverse=True)[1:]:
+        monkeypatch.setattr(export, "Dataset", partial(Dataset, version=version))
+        assert ("data/projects.csv" in list_earlier_files(verify(works.code))) == (version == Version.V0_1)
+    assert check_changed_file(tmp_path, "projects.csv", b",accepted,", b",closed,") == OTHER_TABLE
 
 
-def test_final_value_as_older_version_wrote_it_is_noted_not_failed(
-    works: Works, verify: Verify, tmp_path: Path
+def test_final_value_as_the_first_version_wrote_it_is_noted_not_failed(
+    works: Works, verify: Verify, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ProjectPages(works.to_execution().paid("advance", 4_000).replaced()).next_firm("contractor1", 9_000)
     works.verified(1).pass_days(31)
     works.accepted().paid("milestone", 9_000, 1).settled().pass_days(1)
+    final_value = b'"finalValue": {"amount": %d'
     assert verify(works.code)["findings"] == []
-    with ZipFile(tmp_path / "bundle.zip") as opened:
-        files = {name: opened.read(name) for name in opened.namelist()}
-    for yuan, status, code in ((b"13000", 3, "table_earlier"), (b"13001", 1, "table_other")):
-        changed = re.sub(rb'("finalValue": \{"amount": )9000', rb"\g<1>" + yuan, files["data/oc4ids.json"])
-        ended, report = run_verifier(
-            zipped(with_manifest(files | {"data/oc4ids.json": changed}), tmp_path / "b.zip")
-        )
-        assert ("readable", code) in finding_codes(report) | finding_codes(report, "cannot")
-        assert ended == status
+    assert check_changed_file(tmp_path, "oc4ids.json", final_value % 9000, final_value % 13000) == OTHER_TABLE
+    monkeypatch.setattr(export, "Dataset", partial(Dataset, version=Version.V0_1))
+    assert "data/oc4ids.json" in list_earlier_files(verify(works.code))
+    assert (
+        check_changed_file(tmp_path, "oc4ids.json", final_value % 13000, final_value % 13001) == OTHER_TABLE
+    )
 
 
-def test_replacement_progress_as_older_version_wrote_it_is_noted_not_failed(
-    works: Works, verify: Verify, tmp_path: Path
+def test_replacement_progress_as_the_first_version_wrote_it_is_noted_not_failed(
+    works: Works, verify: Verify, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    works.to_execution().verified(1, 2).accepted().pass_days(14)
-    works.born(who="resident02", title="东门路灯").procuring().quoted().awarded().contracted().executing()
+    works.to_execution()
     ProjectPages(works.verified(1).replaced()).next_firm("contractor2", 11_000)
-    assert verify(YEAR)["findings"] == []
-    with ZipFile(tmp_path / "bundle.zip") as opened:
-        files = {name: opened.read(name) for name in opened.namelist()}
-    rows = list(csv.reader(io.StringIO(files["data/projects.csv"].decode(), newline="")))
-    for percent, status, code in (("30", 3, "table_earlier"), ("31", 1, "table_other")):
-        rows[-1][rows[0].index("progress_percent")] = percent
-        table = io.StringIO()
-        csv.writer(table).writerows(rows)
-        changed = with_manifest(files | {"data/projects.csv": table.getvalue().encode()})
-        ended, report = run_verifier(zipped(changed, tmp_path / "b.zip"))
-        assert ("readable", code) in finding_codes(report) | finding_codes(report, "cannot")
-        assert ended == status
+    assert list_earlier_files(verify(YEAR)) == set()
+    monkeypatch.setattr(export, "Dataset", partial(Dataset, version=Version.V0_1))
+    assert "data/projects.csv" in list_earlier_files(verify(YEAR))
 
 
 def test_bundle_includes_entries_disclosed_while_signing_key_was_lost(

@@ -53,7 +53,7 @@ def _append_entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, upda
     address = f"{data.where.base}/notices/{disclosure.facts['notice']}"
     entry = Xml.SubElement(root, "entry")
     _append_element(entry, "id", address)
-    _append_element(entry, "title", notice_rows.title(disclosure))
+    _append_element(entry, "title", notice_rows.title(data, disclosure))
     _append_element(entry, "published", instant(disclosure.at))
     _append_element(entry, "updated", instant(updated))
     _append_element(entry, "link", rel="alternate", type="text/html", href=address)

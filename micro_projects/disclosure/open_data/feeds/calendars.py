@@ -11,6 +11,7 @@ from micro_projects.disclosure.open_data.tables import notice_rows
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.value_formats import local_day
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 OCTETS = 75
 """The maximum line length in bytes, excluding the line break."""
@@ -88,7 +89,7 @@ def _build_notice_event(data: Dataset, disclosure: Disclosure) -> Lines:
     yield from _build_version(data, disclosure.at, later[-1].at if later else disclosure.at, extensions)
     yield "DTSTART;VALUE=DATE", f"{local_day(disclosure.at):%Y%m%d}"
     yield "DTEND;VALUE=DATE", f"{local_day(ends):%Y%m%d}"
-    yield "SUMMARY", _escape_text(f"{notice_rows.title(disclosure)}（可以提出异议）")  # zh only
+    yield "SUMMARY", _escape_text(f"{notice_rows.title(data, disclosure)}（可以提出异议）")  # zh only
     yield "DESCRIPTION", _escape_text(disclosure.text)
     yield "CATEGORIES", _escape_text(disclosure.kind.removeprefix("notice."))
     yield "URL", f"{data.where.base}/notices/{code}"
@@ -108,7 +109,7 @@ def _build_meeting_event(data: Dataset, disclosure: Disclosure) -> Lines:
     yield from _build_version(data, updates[0].at, last.at, len(updates) - 1)
     starts_at = datetime.fromisoformat(disclosure.facts["starts_at"])
     yield "DTSTART", _format_utc(starts_at)
-    if not data.with_method:
+    if data.version >= Version.V1_3:
         yield "DTEND", _format_utc(starts_at + _MEETING_LENGTH)
     yield "SUMMARY", _escape_text(f"{title}（{data.where.name}）")  # zh only
     yield "LOCATION", _escape_text(disclosure.facts.get("venue") or "")
@@ -163,11 +164,11 @@ def _build_calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, s
         ("VERSION", "2.0"),
         ("PRODID", "-//micro-projects//open data//ZH"),
         ("CALSCALE", "GREGORIAN"),
-        *([("METHOD", "PUBLISH")] if data.with_method else []),
+        *([("METHOD", "PUBLISH")] if data.version < Version.V1_3 else []),
         ("NAME", _escape_text(name)),
         ("X-WR-CALNAME", _escape_text(name)),
         ("REFRESH-INTERVAL;VALUE=DURATION", "PT6H"),
-        *(() if data.with_method else _TIME_ZONE),
+        *(() if data.version < Version.V1_3 else _TIME_ZONE),
     ]
     for event in events:
         if event:

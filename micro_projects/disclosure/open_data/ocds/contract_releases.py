@@ -11,6 +11,7 @@ from micro_projects.disclosure.open_data.tables.history_records import Contract,
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
 from micro_projects.disclosure.open_data.tables.value_formats import amount, instant, last_second, midnight
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Json = dict[str, Any]
 Maker = Callable[[DatasetScope, ProjectHistory, Disclosure], Json | None]
@@ -144,7 +145,7 @@ def amendment(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Js
         "amendments": [amendment_fields | ({"rationale": change.why} if change.why else {})],
     }
     unverified = [milestone for milestone in contract.milestones if milestone.verified is None]
-    if unverified and change.days and life.undoes:
+    if unverified and change.days and life.version >= Version.V0_2:
         due = [
             {"id": str(milestone.number), "dueDate": last_second(milestone.due_on.isoformat())}
             for milestone in unverified
@@ -166,7 +167,7 @@ def _build_stage_change_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
     """OCDS cannot remove documents, so voided acceptance notices lose their type and state why."""
-    if history.contract is None or not (history.undoes and voids_acceptance(entry)):
+    if history.contract is None or history.version == Version.V0_1 or not voids_acceptance(entry):
         return ended(scope, history, entry)
     recent_entries = takewhile(lambda earlier: not voids_acceptance(earlier), reversed(history.seen[:-1]))
     voided_documents = [

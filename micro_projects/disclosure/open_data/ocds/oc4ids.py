@@ -13,6 +13,7 @@ from micro_projects.disclosure.open_data.tables.history_records import Contract,
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
 from micro_projects.disclosure.open_data.tables.tables import as_json
 from micro_projects.disclosure.open_data.tables.value_formats import amount, instant, last_second, midnight
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Json = dict[str, Any]
 STATUS = {
@@ -146,21 +147,17 @@ def _build_completion(data: Dataset, history: ProjectHistory) -> Json | None:
     if history.settlement is not None:
         completion |= {
             "finalValueDetails": history.settlement.text,
-            "finalValue": _compute_final_value(data, history, history.settlement.facts),
+            "finalValue": _compute_final_value(history, history.settlement.facts),
         }
     return _drop_empty_values(completion)
 
 
-def _compute_final_value(
-    data: Dataset, history: ProjectHistory, settlement: Mapping[str, Any]
-) -> Json | None:
+def _compute_final_value(history: ProjectHistory, settlement: Mapping[str, Any]) -> Json | None:
     """Return a project's final cost, paid or not, excluding advances owed back; None if the account is redacted."""
-    if history.exact and not settlement:
-        return None
-    owed = settlement.get("owed", 0) if history.exact else 0
-    if history.exact and not (data.only_counted or data.with_advances):
-        owed -= history.owed_back_fen
-    return amount(settlement.get("paid", 0) + settlement.get("retention", 0) + owed)
+    spent = settlement.get("paid", 0) + settlement.get("retention", 0)
+    if history.version == Version.V0_1:
+        return amount(spent)
+    return amount(spent + settlement.get("owed", 0) - history.owed_back_fen) if settlement else None
 
 
 def _build_contracting_process(data: Dataset, history: ProjectHistory) -> Json:
@@ -213,7 +210,7 @@ def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
     if history.on_paper:
         summary |= _summarise_papers(data, history)
     if history.settlement is not None:
-        summary["finalValue"] = _compute_final_value(data, history, history.settlement.facts)
+        summary["finalValue"] = _compute_final_value(history, history.settlement.facts)
     return _drop_empty_values(summary)
 
 
@@ -297,7 +294,9 @@ def _build_milestone(history: ProjectHistory, milestone: Milestone) -> Json:
             "title": plan["title"],
             "type": "delivery",
             "description": plan["evidence"],
-            "dueDate": last_second(milestone.due_on.isoformat() if history.undoes else plan["due_on"]),
+            "dueDate": last_second(
+                milestone.due_on.isoformat() if history.version >= Version.V0_2 else plan["due_on"]
+            ),
             "status": "met" if verified else "notMet" if milestone.dropped else "scheduled",
             "dateMet": instant(verified.at) if verified else None,
             "value": amount(plan["amount"]),

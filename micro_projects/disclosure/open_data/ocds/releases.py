@@ -11,6 +11,7 @@ from micro_projects.disclosure.open_data.tables.history_records import follows_r
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
 from micro_projects.disclosure.open_data.tables.value_formats import amount, instant
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Maker = contract_releases.Maker
 Json = dict[str, Any]
@@ -236,8 +237,9 @@ def _build_award_release(scope: DatasetScope, history: ProjectHistory, entry: Di
         "suppliers": [building_blocks.contractor_reference(current_award.firm)],
         "documents": [building_blocks.document(scope, entry, "awardNotice", entry.facts["notice"])],
     }
-    is_first = sum(earlier.kind == "notice.E1" for earlier in history.seen) == 1
-    is_new = not current_award.corrected if history.exact else is_first or current_award.number > 1
+    is_new = not current_award.corrected
+    if history.version == Version.V0_1:
+        is_new = current_award.number > 1 or sum(earlier.kind == "notice.E1" for earlier in history.seen) == 1
     return {
         "tag": ["award" if is_new else "awardUpdate"],
         "awards": [_drop_empty_values(award)],

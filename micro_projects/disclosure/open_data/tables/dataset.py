@@ -15,15 +15,12 @@ from micro_projects.disclosure.open_data.tables.history_records import follows_r
 from micro_projects.disclosure.open_data.tables.input_types import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
 from micro_projects.disclosure.open_data.tables.value_formats import local_day
+from micro_projects.disclosure.open_data.tables.versions import NEWEST, Version
 
 
 @dataclass(frozen=True)
 class Dataset:
-    """The input for all of a cycle's data files. `told` holds the log entries in log order.
-
-    The keyword-only flags, oldest first, reproduce the mistakes of earlier releases so that their bundles still
-    verify.
-    """
+    """The input for all of a cycle's data files. `told` holds the log entries in log order."""
 
     where: DatasetScope
     told: Sequence[Disclosure]
@@ -31,32 +28,7 @@ class Dataset:
     """A project's code if the files cover only that project."""
     revisions: Sequence[datetime] = field(default=(), kw_only=True)
     """For subscribed feeds: when the area's earlier entries began to read differently, oldest first."""
-    earlier: bool = field(default=False, kw_only=True)
-    """Read the log as the earliest releases did."""
-    firms_mixed: bool = field(default=False, kw_only=True)
-    """Legacy reading: a new contractor inherited its predecessor's progress, and advances were matched by amount."""
-    rough: bool = field(default=False, kw_only=True)
-    """Legacy reading: moved due dates, supplements, the winning invitation and redacted facts were ignored."""
-    only_counted: bool = field(default=False, kw_only=True)
-    """Legacy reading: a round resolved by the council had no result."""
-    with_advances: bool = field(default=False, kw_only=True)
-    """Legacy reading: a final value included what replaced contractors owed back."""
-    undone_stands: bool = field(default=False, kw_only=True)
-    """Legacy reading: undone or postponed steps still counted, and the `overdue` table had less detail."""
-    as_frozen: bool = field(default=False, kw_only=True)
-    """Legacy reading: a round passed to the council counted as a resident vote until its notice."""
-    first_box: bool = field(default=False, kw_only=True)
-    """Legacy reading: a letter box check still counted after the notice was extended."""
-    own_codes: bool = field(default=False, kw_only=True)
-    """Legacy reading: our own payee codes and claim numbers were given as credit codes and invoice numbers."""
-    without_repayments: bool = field(default=False, kw_only=True)
-    """Legacy reading: the `payments` table left out recoveries and repaid advances."""
-    count_is_final: bool = field(default=False, kw_only=True)
-    """Legacy reading: a winner was `selected` from the count, before its result was adopted."""
-    with_method: bool = field(default=False, kw_only=True)
-    """Legacy calendars: they had a `METHOD` but no organiser, no time zone and no end for meetings."""
-    before_papers: bool = field(default=False, kw_only=True)
-    """Legacy files: they had no table `papers`, and no column whose source is a paper."""
+    version: Version = field(default=NEWEST, kw_only=True)
 
     def __post_init__(self) -> None:
         """Read every entry as corrected."""
@@ -93,16 +65,6 @@ class Dataset:
                 change["field_of"] for change in entry.facts.get("changes", ()) if "field_of" in change
             )
         return codes
-
-    @property
-    def undoes(self) -> bool:
-        """Undone and postponed steps count, unless a flag reproduces the files of an older release."""
-        return self.exact and not (self.only_counted or self.with_advances or self.undone_stands)
-
-    @property
-    def exact(self) -> bool:
-        """Moved due dates, supplements and redactions count, unless an older release is reproduced."""
-        return not (self.earlier or self.firms_mixed or self.rough)
 
     @cached_property
     def newest(self) -> datetime:
@@ -156,10 +118,7 @@ class Dataset:
             described.get("title", title),
             kind,
             described.get("location", location),
-            earlier=self.earlier,
-            firms_mixed=self.firms_mixed,
-            exact=self.exact,
-            undoes=self.undoes,
+            version=self.version,
             money_left=self._money_left,
         )
 

@@ -10,6 +10,7 @@ from micro_projects.disclosure.corrections.rules import patch_facts, read_new_va
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.value_formats import instant, midnight, yuan
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Row = dict[str, Any]
 
@@ -38,7 +39,9 @@ def sessions(data: Dataset) -> Iterator[Row]:
             if any(event.about == code for event in data.of(kind))
         )
         supplements = [
-            event for event in data.of("session.supplemented") if event.about == code and data.exact
+            event
+            for event in data.of("session.supplemented")
+            if event.about == code and data.version >= Version.V0_2
         ]
         noticed = entry.facts.get("happened_on")
         yield {
@@ -75,11 +78,11 @@ _DECISION_FIELDS = (
 
 
 def _read_decisions(data: Dataset) -> dict[str, list[Row]]:
-    """Return each session's decisions as corrected or voided. Earlier releases' files ignored a dispute."""
+    """Return each session's decisions as corrected or voided."""
     corrected: dict[str, Row] = defaultdict(dict)
     for correction in data.of("correction"):
         corrected[correction.about] |= read_new_values(correction.facts.get("changes", ()))
-    disputes = () if data.before_papers else data.of("session.dispute_decided")
+    disputes = data.of("session.dispute_decided") if data.version >= Version.V2_0 else ()
     void = {entry.about for entry in disputes if entry.facts.get("dispute_outcome") == "void"}
     decided: dict[str, list[Row]] = {}
     for code, entry in {event.about: event for event in data.of("session.minutes")}.items():
@@ -117,7 +120,7 @@ def rounds(data: Dataset) -> Iterator[Row]:
             (round_entries[kind].facts.get("closes") for kind in _CLOSES if kind in round_entries),
             facts.get("closes_at"),
         )
-        left_to_council = "round.too_few" in round_entries and data.undoes and not data.as_frozen
+        left_to_council = "round.too_few" in round_entries and data.version >= Version.V0_2
         row = {
             "code": code,
             "opens_at": instant(facts.get("opens_at")),
@@ -147,7 +150,7 @@ def _build_adoption_columns(data: Dataset, round_entries: dict[str, Disclosure])
     `round_entries` holds the round's log entries by kind. This covers council-resolved rounds, which have no tally.
     """
     entry = round_entries.get("round.adopted")
-    if entry is None or data.only_counted or not data.exact:
+    if entry is None or data.version == Version.V0_1:
         return {}
     return {
         "winners": entry.facts.get("winners"),
@@ -208,13 +211,13 @@ def results(data: Dataset) -> Iterator[Row]:
 
 
 def overdue(data: Dataset) -> Iterator[Row]:
-    suffixes = ("overdue", "keepers_late") if data.undoes else ("overdue",)
+    suffixes = ("overdue", "keepers_late") if data.version >= Version.V0_2 else ("overdue",)
     for entry in data.told:
         if entry.kind.endswith(suffixes) and data.is_mine(entry.about):
             facts = entry.facts
             step = facts.get("step") or facts.get("what")
             holder = facts.get("held_by") or facts.get("holder") or facts.get("office")
-            if data.undoes:
+            if data.version >= Version.V0_2:
                 trustees = " ".join(trustee["role"] for trustee in facts.get("keepers", ()))
                 step = step or facts.get("overdue_step")
                 holder = holder or facts.get("responsible") or trustees

@@ -30,7 +30,7 @@ STAGES = {
 }
 """The project stage that each entry kind leads to."""
 READ_LATER = ("project.rectified", "project.account_drafted")
-"""Entry kinds that the earliest releases ignored."""
+"""Entry kinds that format 0.1 ignored."""
 
 
 def voids_acceptance(told: Disclosure) -> bool:

@@ -10,6 +10,7 @@ from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.value_formats import ZONE, instant
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.kernel.clock import end_of_day
 
 Row = dict[str, Any]
@@ -74,7 +75,7 @@ def _find_posting_time(data: Dataset, notice: Disclosure, first_report: Disclosu
 
 def _find_letter_box_check(data: Dataset, code: str) -> Disclosure | None:
     """Return the entry confirming a notice's letter box check since its last extension, or None."""
-    if data.first_box or data.as_frozen or not data.undoes:
+    if data.version == Version.V0_1:
         return next(iter(data.of_notice(code, "notice.letter_box")), None)
     entries = data.of_notice(code, "notice.letter_box", "notice.extended")
     return entries[-1] if entries and entries[-1].kind == "notice.letter_box" else None
@@ -102,8 +103,10 @@ def extensions_and_releases(data: Dataset, told: Disclosure) -> list[Disclosure]
     return data.of_notice(told.facts["notice"], "notice.extended", "notice.released")
 
 
-def title(told: Disclosure) -> str:
+def title(data: Dataset, told: Disclosure) -> str:
     """Return a notice's Chinese title: its kind name and code."""
+    if told.kind == "notice.C1" and data.version < Version.V1_0:
+        return f"规则包公示 {told.facts['notice']}"  # zh only
     kind = KINDS.get(told.kind.removeprefix("notice."))
     return f"{kind.name if kind else '公示'} {told.facts['notice']}"  # zh only
 

@@ -6,6 +6,7 @@ from typing import Protocol
 
 from micro_projects.disclosure.open_data.tables.history_records import Contract, Payment, Transaction
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 REPLACED = "换下的承接单位"  # zh only
 """The term for a replaced contractor in `money.reclaim` summaries.
@@ -21,8 +22,7 @@ class ContractHistory(Protocol):
     payments: list[Payment]
     transactions: list[Transaction]
     seen: list[Disclosure]
-    earlier: bool
-    firms_mixed: bool
+    version: Version
 
     @property
     def contract(self) -> Contract | None:
@@ -36,12 +36,14 @@ def owing(life: ContractHistory, told: Disclosure, back: int) -> Contract | None
     Use the one named in the summary, else the ended one whose debt is closest, else the latest; None without a
     contract.
     """
-    ended = [contract for contract in life.contracts if contract.ended is not None and not life.earlier]
+    if life.version == Version.V0_1:
+        return life.contract
+    ended = [contract for contract in life.contracts if contract.ended is not None]
     mentioned = [
         contract for contract in ended if f"{REPLACED}（合同{contract.seen.facts['number']}）" in told.text
     ]
-    if not life.firms_mixed:  # break ties by how the summary says the contract ended
-        ended.sort(key=lambda contract: _was_replaced(contract) != (REPLACED in told.text))
+    # Break ties by how the summary says the contract ended.
+    ended.sort(key=lambda contract: _was_replaced(contract) != (REPLACED in told.text))
     return min(
         mentioned or ended,
         key=lambda contract: abs(_compute_unearned_advance(life, contract) - back),

@@ -8,6 +8,7 @@ from hashlib import sha256
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.kernel.payee_codes import LOCAL_PREFIX, STAFF_PREFIX
 
 _SPENDING = ("payment", "reimbursement")
@@ -43,6 +44,11 @@ class PaperRecord:
     def name(self) -> str:
         return str(self.facts.get("counterparty") or "")
 
+    def has_like_name(self, other: PaperRecord) -> bool:
+        """Return whether both name a party, and one name is part of the other."""
+        short, long = sorted((self.name, other.name), key=len)
+        return bool(short) and short in long
+
 
 @dataclass(slots=True)
 class Register:
@@ -73,11 +79,13 @@ class Register:
             return next((row for row in contracts if numbered or row.name == paper.name), None)
         if not paper.name:
             return next((row for row in reversed(contracts) if row.day <= paper.day), None)
-        alike = (row for row in contracts if row.name and (row.name in paper.name or paper.name in row.name))
+        alike = filter(paper.has_like_name, contracts)
         return min(alike, key=lambda row: row.name != paper.name, default=None)
 
-    def sum_contracts(self) -> tuple[int, int]:
+    def sum_contracts(self, version: Version) -> tuple[int, int]:
         """Return the amount signed and its changes, in fen. A contract that ended early counts at what was paid."""
+        if version <= Version.V2_0:
+            return self._sum_contracts_by_name()
         signed, varied = self.sum_standing("contract"), self.sum_standing("change")
         ended = list(map(self.find_contract, self.list_standing("ending")))
         for contract in (paper for paper in self.list_standing("contract") if paper in ended):
@@ -89,6 +97,21 @@ class Register:
             )
             signed -= contract.fen + sum(paper.fen for paper in own if paper.kind == "refund")
             varied -= sum(paper.fen for paper in own if paper.kind == "change")
+        return signed, varied
+
+    def _sum_contracts_by_name(self) -> tuple[int, int]:
+        """Sum as format 2.0 did, which took a party for any other whose name contains it."""
+        signed, varied = self.sum_standing("contract"), self.sum_standing("change")
+        for ending in self.list_standing("ending"):
+            earlier = [paper for paper in self.list_standing("contract") if paper.day <= ending.day]
+            if contract := next(filter(ending.has_like_name, earlier), None):
+                paid = filter(ending.has_like_name, self.list_standing("payment"))
+                refunds = filter(ending.has_like_name, self.list_standing("refund"))
+                signed += sum(paper.fen + paper.facts.get("withheld_fen", 0) for paper in paid)
+                signed -= contract.fen + sum(paper.fen for paper in refunds)
+                for change in self.list_standing("change"):
+                    is_its = not change.name and change.day <= ending.day and contract is earlier[-1]
+                    varied -= change.fen * (is_its or ending.has_like_name(change))
         return signed, varied
 
     def find_due_day(self) -> str | None:

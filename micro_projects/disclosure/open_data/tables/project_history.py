@@ -24,6 +24,7 @@ from micro_projects.disclosure.open_data.tables.history_records import (
 )
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.paper_records import PaperRecord, Register, make_local_code
+from micro_projects.disclosure.open_data.tables.versions import NEWEST, Version
 
 
 @dataclass
@@ -63,14 +64,7 @@ class ProjectHistory:
     """What an imported project had paid before it came here."""
     owed_back_fen: int = field(default=0, kw_only=True)
     """The advances that replaced contractors still owed at the final account."""
-    earlier: bool = field(default=False, kw_only=True)
-    """See `Dataset.earlier`."""
-    firms_mixed: bool = field(default=False, kw_only=True)
-    """See `Dataset.firms_mixed`."""
-    exact: bool = field(default=True, kw_only=True)
-    """See `Dataset.exact`."""
-    undoes: bool = field(default=True, kw_only=True)
-    """See `Dataset.undoes`."""
+    version: Version = field(default=NEWEST, kw_only=True)
     money_left: frozenset[tuple[str, datetime]] = field(default=frozenset(), kw_only=True)
     """The (project, time) of each `money.replace` entry. A replacement that leaves no money has no such entry."""
 
@@ -119,7 +113,7 @@ class ProjectHistory:
 
     def sum_contracts(self) -> tuple[int, int]:
         """Return the amount signed and its changes, on screen and on paper, in fen."""
-        signed, varied = self.papers.sum_contracts()
+        signed, varied = self.papers.sum_contracts(self.version)
         if self.contract is None or self.is_replaced:
             return signed, varied
         return signed + self.contract.signed_fen, varied + self.contract.fen - self.contract.signed_fen
@@ -173,9 +167,9 @@ class ProjectHistory:
         if self.on_paper and (step := PAPER_STEPS.get(told.kind)):
             step(self, told)
             return
-        if (self.earlier and told.kind in READ_LATER) or follows_replacement(told):
+        if (self.version == Version.V0_1 and told.kind in READ_LATER) or follows_replacement(told):
             return
-        if told.kind == "notice.E3" and self.acceptance is not None and not self.earlier:
+        if told.kind == "notice.E3" and self.acceptance is not None and self.version >= Version.V0_2:
             return  # a correction reposts the same acceptance
         if step := STEPS.get(told.kind):
             step(self, told)
@@ -258,12 +252,11 @@ def _cancel_award(history: ProjectHistory, entry: Disclosure) -> None:
 
 
 def _apply_contract(history: ProjectHistory, entry: Disclosure) -> None:
-    if "amount" in entry.facts or history.exact:
+    if history.version >= Version.V0_2:
         history.signed += 1
-        if not (
-            history.earlier or history.firms_mixed
-        ):  # verified progress belonged to the previous contractor
-            history.percent = None
+        history.percent = None  # verified progress belonged to the previous contractor
+    elif "amount" in entry.facts:
+        history.signed += 1
     if "amount" not in entry.facts:
         return
     facts = entry.facts
@@ -288,7 +281,7 @@ def _end_contract(history: ProjectHistory, entry: Disclosure) -> None:
         contract.ended = entry
         is_unredacted = all(earlier.facts for earlier in history.seen if earlier.kind == "project.milestone")
         for milestone in _list_unverified_milestones(history, contract):
-            milestone.dropped = history.undoes and is_unredacted and entry.kind != "notice.E4"
+            milestone.dropped = is_unredacted and entry.kind != "notice.E4"
 
 
 def _record_repairer(history: ProjectHistory, entry: Disclosure) -> None:
@@ -311,7 +304,7 @@ def _apply_payment(history: ProjectHistory, entry: Disclosure) -> None:
     if "contract" in entry.facts:
         contract = _find_named_contract(history, entry)
     elif (
-        entry.facts.get("kind") != "mending" and not history.earlier
+        entry.facts.get("kind") != "mending" and history.version >= Version.V0_2
     ):  # a replaced contractor can still be paid
         fallback = contract if history.signed == len(history.contracts) else None
         contract = next(
@@ -339,7 +332,7 @@ def _record_transaction(
     fen: int,
 ) -> None:
     """Record a transfer of `fen` to a company, unless it is zero or the payee is unknown."""
-    if fen and (contract is not None or (contractor and history.exact)):
+    if fen and (contract is not None or (contractor and history.version >= Version.V0_2)):
         history.transactions.append(Transaction(entry, contract, contractor, fen))
 
 
@@ -422,8 +415,9 @@ def _apply_effective_variation(history: ProjectHistory, entry: Disclosure) -> No
 
 
 def _list_unverified_milestones(history: ProjectHistory, contract: Contract) -> list[Milestone]:
-    """Return none when reproducing the open data of older releases, which ignored them."""
-    return [milestone for milestone in contract.milestones if milestone.verified is None and history.exact]
+    if history.version == Version.V0_1:  # it neither moved nor dropped them
+        return []
+    return [milestone for milestone in contract.milestones if milestone.verified is None]
 
 
 def _apply_resumption(history: ProjectHistory, entry: Disclosure) -> None:
@@ -448,11 +442,11 @@ def _apply_acceptance(history: ProjectHistory, entry: Disclosure) -> None:
 
 def _apply_stage_change(history: ProjectHistory, entry: Disclosure) -> None:
     """Apply a stage change that voids the acceptance or returns the project to procurement."""
-    if voids_acceptance(entry) and not history.earlier:
+    if voids_acceptance(entry) and history.version >= Version.V0_2:
         history.acceptance = None
     if (
         entry.facts.get("became") == "procuring"
-        and history.exact
+        and history.version >= Version.V0_2
         and (history.code, entry.at) not in history.money_left
     ):
         _apply_contractor_replacement(history, entry)
@@ -468,7 +462,7 @@ def _apply_settlement(history: ProjectHistory, entry: Disclosure) -> None:
 def _apply_evaluation(history: ProjectHistory, entry: Disclosure) -> None:
     """Record an evaluation result and close the project, with reservations if it was unfavourable."""
     history.evaluations.append(entry)
-    if history.stage in ("settled", "evaluating") and (entry.facts or not history.exact):
+    if history.stage in ("settled", "evaluating") and (entry.facts or history.version == Version.V0_1):
         history.stage = "closed" if entry.facts.get("good") else "closed_with_reservations"
 
 

@@ -12,6 +12,7 @@ from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.history_records import Contract, Milestone
 from micro_projects.disclosure.open_data.tables.project_history import ProjectHistory
 from micro_projects.disclosure.open_data.tables.value_formats import instant, local_day, yuan
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Row = dict[str, Any]
 
@@ -115,7 +116,9 @@ def project_days_late(data: Dataset, life: ProjectHistory) -> int | None:
     """
     if life.contract is None or life.terminated is not None:
         return None
-    if data.exact and life.running is None and life.settlement is None:  # the contractor was replaced
+    if (
+        data.version >= Version.V0_2 and life.running is None and life.settlement is None
+    ):  # the contractor was replaced
         return None
     if life.acceptance and "days_late" in life.acceptance.facts:  # counted to the delivery
         return int(life.acceptance.facts["days_late"])
@@ -202,7 +205,7 @@ def payments(data: Dataset) -> Iterator[Row]:
                 "sent_via": payment.sending_facts.get("sent_via"),
                 "payee_type": other_payee or _get_payee_type(contract),
             }
-        if not data.without_repayments:
+        if data.version >= Version.V1_2:
             yield from _build_repayment_rows(history)
         yield from paper_rows.list_payments(history)
 
@@ -271,7 +274,9 @@ def quotations(data: Dataset) -> Iterator[Row]:
     for history in _list_funded_histories(data):
         for invitation in history.invitations:
             awards = [
-                award for award in history.awards if award.invitation == invitation.number or not data.exact
+                award
+                for award in history.awards
+                if award.invitation == invitation.number or data.version == Version.V0_1
             ]
             standing_codes = {award.firm["credit_code"] for award in awards if award.cancelled is None}
             winner_codes = {award.firm["credit_code"] for award in awards}

@@ -9,6 +9,7 @@ from micro_projects.disclosure.corrections.rules import NOTED_FIELDS
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import Disclosure
 from micro_projects.disclosure.open_data.tables.value_formats import instant, yuan
+from micro_projects.disclosure.open_data.tables.versions import Version
 
 Row = dict[str, Any]
 
@@ -18,7 +19,9 @@ def proposals(data: Dataset) -> Iterator[Row]:
     rows: dict[str, Row] = {}
     for entry in data.told:
         for code, updates in (
-            _extract_updates(entry) if data.earlier else _extract_stage_aware_updates(data, entry, rows)
+            _extract_updates(entry)
+            if data.version == Version.V0_1
+            else _extract_stage_aware_updates(data, entry, rows)
         ):
             row = rows.setdefault(code, {"code": code, "first_disclosed_at": instant(entry.at)})
             row |= updates | {"updated_at": instant(entry.at)}
@@ -47,7 +50,7 @@ def _extract_stage_aware_updates(
         return filter_by_stage(
             _extract_voided_round_updates(data, entry, rows), "provisional", "selected", "not_funded"
         )
-    if entry.kind == "round.counted" and data.undoes and not data.count_is_final:
+    if entry.kind == "round.counted" and data.version >= Version.V2_0:
         return [
             (code, (row | {"stage": "provisional"}) if row["funded"] else row)
             for code, row in _extract_tally_updates(entry)
@@ -68,12 +71,12 @@ def _extract_stage_aware_updates(
         )
     if entry.kind == "notice.D2":
         return list(_extract_corrected_deliberation(entry))
-    if entry.kind == "notice.D1" and data.exact:
+    if entry.kind == "notice.D1":
         return [
             (code, _keep_earlier_screening(row, rows.get(code, {})))
             for code, row in _extract_screening_updates(entry)
         ]
-    if entry.kind == "proposal.moved" and entry.facts.get("became") == "deliberating" and data.undoes:
+    if entry.kind == "proposal.moved" and entry.facts.get("became") == "deliberating":
         cleared_votes = dict.fromkeys(
             ("council_yes", "council_no", "council_abstain")
         )  # the council will vote again

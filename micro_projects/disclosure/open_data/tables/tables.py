@@ -21,6 +21,7 @@ from micro_projects.disclosure.open_data.tables.csv_escaping import harmless
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES, Column, Table
 from micro_projects.disclosure.open_data.tables.value_formats import instant
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.kernel.payee_codes import get_official_code, is_reimbursement
 
 Row = dict[str, Any]
@@ -54,7 +55,7 @@ MADE_BY_US = ("integer", "percent", "money", "day", "instant", "boolean")
 
 
 def _get_table(data: Dataset, name: str) -> Table:
-    return TABLES[name].drop_paper_columns() if data.before_papers else TABLES[name]
+    return TABLES[name] if data.version >= Version.V2_0 else TABLES[name].drop_paper_columns()
 
 
 def rows(data: Dataset, name: str) -> Iterator[Row]:
@@ -62,7 +63,7 @@ def rows(data: Dataset, name: str) -> Iterator[Row]:
     table = _get_table(data, name)
     for row in ROWS[name](data):
         assert row.keys() <= set(TABLES[name].names), f"{name}: {row.keys() - set(table.names)}"
-        shown = row if data.own_codes else _drop_generated_values(row)
+        shown = _drop_generated_values(row) if data.version >= Version.V1_2 else row
         code = row.get(table.columns[0].name)  # a table with this link starts with its record's code
         if code in data.corrected_codes:
             shown = shown | {"corrections_url": f"{data.where.base}/corrections/{code}"}

@@ -22,6 +22,7 @@ from micro_projects.disclosure.open_data import file_generators
 from micro_projects.disclosure.open_data.tables.csv_escaping import restored
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.input_types import ATTACHED, DatasetScope, Disclosure
+from micro_projects.disclosure.open_data.tables.versions import Version
 from micro_projects.kernel.batch import split_slug
 from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.report import (
@@ -71,18 +72,17 @@ def tables(case: VerificationRun) -> Iterator[ReportLine]:
             data_files[path.removeprefix(FOLDER)] = _FRACTION.sub(rb"\1", bundle_files.read(path))
         except BrokenFile as broken:
             yield broken.fault
-    data = _build_dataset(case, data_files)
+    version, *older_versions = _list_possible_versions(case, bundle_files.sizes.keys(), data_files)
+    data = _build_dataset(case, data_files, version)
     if any(
         path.startswith("verifier/") for path in bundle_files.sizes
     ):  # the bundle was made by the application
         present_paths = bundle_files.sizes.keys() | case.doubted
         yield from (report_unchecked(path, "left_out") for path in _list_missing_files(data, present_paths))
-    legacy_variants = _build_legacy_variants(data) if data else ()
+    older_datasets = [replace(data, version=older) for older in older_versions] if data else []
     for name, body in sorted(data_files.items()):
         line = _compare_file(FOLDER + name, body, _regenerate_file(data, name))
-        if isinstance(line, Fault) and any(
-            _matches_dataset(variant, name, body) for variant in legacy_variants
-        ):
+        if isinstance(line, Fault) and any(_matches_dataset(older, name, body) for older in older_datasets):
             line = report_unchecked(FOLDER + name, "table_earlier")
         yield line
 
@@ -97,20 +97,18 @@ def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -
     return paths
 
 
-def _build_legacy_variants(data: Dataset) -> tuple[Dataset, ...]:
-    """Return a copy per compatibility flag, to reproduce the files that earlier releases generated."""
-    data = replace(data, own_codes=True, without_repayments=True, count_is_final=True)
-    return (
-        data,
-        replace(data, first_box=True),
-        replace(data, as_frozen=True),
-        replace(data, undone_stands=True),
-        replace(data, with_advances=True),
-        replace(data, only_counted=True),
-        replace(data, rough=True),
-        replace(data, firms_mixed=True),
-        replace(data, earlier=True),
-    )
+def _list_possible_versions(
+    case: VerificationRun, paths: AbstractSet[str], data_files: Mapping[str, bytes]
+) -> list[Version]:
+    """Return the format versions that can have written the bundle, newest first, judging by the shape of its files.
+
+    A bundle with papers is never held to a version without them, which would leave their columns unchecked.
+    """
+    newest_first = sorted(Version, reverse=True)
+    if f"{FOLDER}papers.csv" in paths or any(case.of("project.paper")):
+        return [version for version in newest_first if version >= Version.V2_0]
+    has_method = any(b"\r\nMETHOD:" in body for name, body in data_files.items() if name.endswith(".ics"))
+    return [version for version in newest_first if version < (Version.V1_3 if has_method else Version.V2_0)]
 
 
 def _matches_dataset(data: Dataset, name: str, body: bytes) -> bool:
@@ -125,10 +123,11 @@ def _regenerate_file(data: Dataset | None, name: str) -> bytes | None:
         return None
 
 
-def _build_dataset(case: VerificationRun, data_files: Mapping[str, bytes]) -> Dataset | None:
+def _build_dataset(
+    case: VerificationRun, data_files: Mapping[str, bytes], version: Version
+) -> Dataset | None:
     """Build the open data `Dataset` from the bundle's verified entries; None if they are absent or malformed."""
     scope = case.manifest["of"] if case.manifest else ""
-    with_method = any(b"\r\nMETHOD:" in body for name, body in data_files.items() if name.endswith(".ics"))
     try:
         disclosures = [
             _to_disclosure(entry, parts)
@@ -145,8 +144,7 @@ def _build_dataset(case: VerificationRun, data_files: Mapping[str, bytes]) -> Da
                 _infer_publisher(scope, data_files),
                 disclosures,
                 "" if "/" in scope else scope,
-                with_method=with_method,
-                before_papers="papers.csv" not in data_files and not any(case.of("project.paper")),
+                version=version,
             )
             if disclosures
             else None
