@@ -209,13 +209,13 @@ def _parse_tagged_text(archive: ZipFile, members: list[ZipInfo]) -> ParsedInvoic
     pages = [member for member in members if re.search(r"/Pages/[^/]+/Content\.xml$", member.filename)]
     texts_by_id: dict[str, str] = {}
     for page in pages:
-        for element in _walk_elements(parse(_read_zip_member(archive, page))[1]):
+        for element in parse(_read_zip_member(archive, page))[1].walk():
             if element.name == "TextObject":
                 texts_by_id.setdefault(
                     element.attributes.get("ID", ""), "".join(_iter_text_fragments(element))
                 )
     texts: dict[str, str] = {}
-    for element in _walk_elements(parse(_read_zip_member(archive, tags))[1]):
+    for element in parse(_read_zip_member(archive, tags))[1].walk():
         references = element.all("ObjectRef")
         # A heading is repeated on each page.
         for _page, on_page in groupby(references, key=lambda reference: reference.attributes.get("PageRef")):
@@ -228,19 +228,10 @@ def _iter_text_fragments(text: Element) -> Iterator[str]:
     return (fragment.text for fragment in text.all("TextCode"))
 
 
-def _walk_elements(element: Element) -> Iterator[Element]:
-    """Yield the element and all its descendants in document order, without recursion."""
-    stack = [element]
-    while stack:
-        current = stack.pop()
-        yield current
-        stack.extend(reversed(current.parts))
-
-
 def _collect_texts(root: Element) -> dict[str, str]:
     """Return the first non-empty text of each element name in the tree."""
     texts: dict[str, str] = {}
-    for element in _walk_elements(root):
+    for element in root.walk():
         if element.text:
             _add_text(texts, element.name, element.text)
     return texts

@@ -188,6 +188,8 @@ def _load_libraries(file_format: str) -> None:
     """Import everything that reading this format needs, while files can still be opened."""
     for encoding in ("cp437", "gb18030", "utf-16", "utf-16-le", "utf-16-be"):
         codecs.lookup(encoding)
+    if file_format in ("XML", "PDF"):  # a PDF may have XML attached
+        import_module("lxml.etree")
     if file_format == "ZIP":
         for packed_format in ("PDF", "JPEG", "PNG"):
             _load_libraries(packed_format)

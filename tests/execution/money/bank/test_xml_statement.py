@@ -127,6 +127,7 @@ LAUGHS = (
             camt(entry(), head="<!DOCTYPE x>").decode().replace("UTF-8", "UTF-16").encode("utf-16"),
             "xml_with_document_type",
         ),
+        (camt(entry(), head="<!-- a --><?b c?>\n<!DOCTYPE x>"), "xml_with_document_type"),
         (camt(entry(more="&nothing;")), "not_xml"),
         (camt(entry())[:-30], "not_xml"),
         (camt(entry(more="<!-- x -->")).replace(b" x ", b"\xff"), "not_csv"),
@@ -141,6 +142,11 @@ LAUGHS = (
 )
 def test_malicious_or_malformed_xml_is_rejected(data: bytes, code: str) -> None:
     assert get_refusal_code(data) == code
+
+
+def test_text_is_whole_around_comments_and_may_quote_a_doctype() -> None:
+    data = '<?xml version="1.0" encoding="GBK"?><a><b>莲花<!-- -->社区<c>x</c><![CDATA[<!DOCTYPE]]></b></a>'
+    assert xml_parser.parse(data.encode("gbk"))[1].find_text("none", "b") == "莲花社区<!DOCTYPE"
 
 
 def test_deeply_nested_xml_is_rejected() -> None:

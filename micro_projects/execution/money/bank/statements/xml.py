@@ -116,7 +116,7 @@ def _parse_statement(element: Element, lines: list[StatementLine]) -> Statement:
     days = [line.on for line in lines]
     ends = _parse_date(closing, "Dt/Dt", "Dt/DtTm")
     lacks_start = re.match(
-        r"$|[01]\d{3}-", element.said("FrToDt/FrDtTm")
+        r"$|[01]\d{3}-", element.find_text("FrToDt/FrDtTm")
     )  # dates before 2000 are placeholders
     since = ends if lacks_start else _parse_date(element, "FrToDt/FrDtTm")
     return Statement(
@@ -125,14 +125,14 @@ def _parse_statement(element: Element, lines: list[StatementLine]) -> Statement:
         _parse_amount(closing),
         min([*days, ends, since]),
         max([*days, ends]),
-        digits(element.said("Acct/Id/Othr/Id", "Acct/Id/IBAN")),
+        digits(element.find_text("Acct/Id/Othr/Id", "Acct/Id/IBAN")),
     )
 
 
 def _find_balances(balances: list[Element]) -> tuple[Element | None, Element | None]:
     """Return the (opening, closing) balance elements, falling back to interim balances; None where missing."""
-    by_kind = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(balances)}
-    interim = [balance for balance in balances if balance.said("Tp/CdOrPrtry/Cd") == "ITBD"]
+    by_kind = {balance.find_text("Tp/CdOrPrtry/Cd"): balance for balance in reversed(balances)}
+    interim = [balance for balance in balances if balance.find_text("Tp/CdOrPrtry/Cd") == "ITBD"]
     opening = by_kind.get("OPBD", by_kind.get("PRCD"))
     closing = by_kind.get("CLBD")
     if opening is None and interim:
@@ -154,7 +154,7 @@ def _parse_amount(element: Element, default: Element | None = None) -> Money:
         raise _InvalidElement(
             amount_element, BAD_AMOUNT, f"{amount_element.attributes.get('Ccy', '')} {amount_element.text}"
         )
-    direction = element.said("CdtDbtInd") or (default.said("CdtDbtInd") if default else "")
+    direction = element.find_text("CdtDbtInd") or (default.find_text("CdtDbtInd") if default else "")
     if direction not in ("CRDT", "DBIT"):
         raise _InvalidElement(element, BAD_AMOUNT, f"{direction} {amount_element.text}")
     return Money(whole_fen if direction == "CRDT" else -whole_fen)
@@ -162,7 +162,7 @@ def _parse_amount(element: Element, default: Element | None = None) -> Money:
 
 def _parse_date(element: Element, *paths: str) -> date:
     """Use the first date at one of `paths`; a missing, invalid or placeholder date is an error."""
-    raw = element.said(*paths)
+    raw = element.find_text(*paths)
     try:
         day = date.fromisoformat(raw[:10])
     except ValueError as error:
@@ -174,7 +174,7 @@ def _parse_date(element: Element, *paths: str) -> date:
 
 def _parse_entry(entry: Element) -> Iterator[StatementLine]:
     """Yield a line for a booked `Ntry`, or one per transaction if a batch itemises its amounts."""
-    if entry.said("Sts/Cd", "Sts") != "BOOK":
+    if entry.find_text("Sts/Cd", "Sts") != "BOOK":
         return
     on = _parse_date(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm")
     total = _parse_amount(entry)
@@ -194,25 +194,29 @@ def _build_line(entry: Element, detail: Element | None, on: date, amount: Money)
     element = detail or entry
     counterparty = "Cdtr" if amount < Money(0) else "Dbtr"
     memo_parts = [
-        entry.said("AddtlNtryInf"),
+        entry.find_text("AddtlNtryInf"),
         *(node.text for node in element.all("RmtInf/Ustrd")),
-        element.said("AddtlTxInf"),
-        element.said("Refs/EndToEndId"),
-        element.said("RtrInf/AddtlInf"),
+        element.find_text("AddtlTxInf"),
+        element.find_text("Refs/EndToEndId"),
+        element.find_text("RtrInf/AddtlInf"),
     ]
-    returned = entry.said("RvslInd") == "true" or any(element.all("RtrInf"))
+    returned = entry.find_text("RvslInd") == "true" or any(element.all("RtrInf"))
     memo = text.clean_line(" ".join(dict.fromkeys(part for part in memo_parts if part)))
     return StatementLine(
         element.line,
         on,
         amount,
         name=text.clean_line(
-            element.said(f"RltdPties/{counterparty}/Nm", f"RltdPties/{counterparty}/Pty/Nm")
+            element.find_text(f"RltdPties/{counterparty}/Nm", f"RltdPties/{counterparty}/Pty/Nm")
         ),
         number=digits(
-            element.said(f"RltdPties/{counterparty}Acct/Id/Othr/Id", f"RltdPties/{counterparty}Acct/Id/IBAN")
+            element.find_text(
+                f"RltdPties/{counterparty}Acct/Id/Othr/Id", f"RltdPties/{counterparty}Acct/Id/IBAN"
+            )
         ),
         text=memo,
-        serial=text.clean_line(element.said("Refs/AcctSvcrRef") or entry.said("AcctSvcrRef", "NtryRef")),
+        serial=text.clean_line(
+            element.find_text("Refs/AcctSvcrRef") or entry.find_text("AcctSvcrRef", "NtryRef")
+        ),
         sent_back=amount > Money(0) and (returned or says_sent_back(memo)),
     )

@@ -1,13 +1,14 @@
-"""A minimal Expat-based parser for untrusted XML.
+"""Read untrusted XML with lxml, ignoring namespaces.
 
 Document type declarations are rejected, which rules out entity expansion and external references.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import dataclass, field
-from xml.parsers import expat
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables.delimited import decoded
@@ -28,81 +29,62 @@ NOT_PLAIN = Refusal(
     N_("银行对账单不应包含此类声明，请从网银重新下载原文件。"),
     422,
 )
+_DOCTYPE = re.compile(r"(?:[\s\ufeff]|<\?.*?\?>|<!--.*?-->)*+<!DOCTYPE", re.DOTALL)
+"""Only declarations and comments can precede one. It is looked for first, so that lxml never reads it."""
 
 
-@dataclass(slots=True)
+@dataclass(frozen=True, slots=True)
 class Element:
-    """An XML element; `name` has no namespace."""
+    """An XML element. Unlike lxml's, it is true even without children."""
 
-    name: str
-    line: int
-    attributes: dict[str, str] = field(default_factory=dict)
-    parts: list[Element] = field(default_factory=list)
-    texts: list[str] = field(default_factory=list)
+    node: Any
+
+    @property
+    def name(self) -> str:
+        return str(self.node.tag).rpartition("}")[2]
+
+    @property
+    def line(self) -> int:
+        return int(self.node.sourceline)
+
+    @property
+    def attributes(self) -> Mapping[str, str]:
+        return dict(self.node.attrib)
 
     @property
     def text(self) -> str:
-        return "".join(self.texts).strip()
+        """Its own text, without that of its children."""
+        tails = "".join(child.tail or "" for child in self.node) if len(self.node) else ""
+        return f"{self.node.text or ''}{tails}".strip()
 
     def all(self, path: str) -> Iterator[Element]:
         """Yield every descendant at the slash-separated `path`."""
-        first, _, rest = path.partition("/")
-        for part in self.parts:
-            if part.name == first:
-                if rest:
-                    yield from part.all(rest)
-                else:
-                    yield part
+        nodes = [self.node]
+        for name in path.split("/"):  # `iterfind` takes twice as long
+            nodes = [child for node in nodes for child in node.iterchildren("{*}" + name)]
+        return map(Element, nodes)
 
-    def said(self, *paths: str) -> str:
+    def walk(self) -> Iterator[Element]:
+        """Yield this element and all its descendants in document order."""
+        return map(Element, self.node.iter())
+
+    def find_text(self, *paths: str) -> str:
         """Return the first non-empty text at one of the paths, or an empty string."""
-        return next((element.text for path in paths for element in self.all(path) if element.text), "")
+        return next((text for path in paths for element in self.all(path) if (text := element.text)), "")
 
 
 def parse(data: bytes) -> tuple[str, Element]:
     """Return (root namespace, root element), refusing a DOCTYPE and XML that is too large or deep."""
-    require(data.count(b"</") + data.count(b"/>") <= MOST, TOO_MUCH)
-    reader = expat.ParserCreate(namespace_separator=" ")
-    reader.buffer_text = True
-    tree = _TreeBuilder(reader)
-    reader.StartDoctypeDeclHandler = tree.refuse
-    reader.StartElementHandler = tree.start
-    reader.EndElementHandler = tree.end
-    reader.CharacterDataHandler = tree.say
+    from lxml import etree  # not `lazy`, which the invoice reader turns off: it needs no lxml for a photo
+
+    text = decoded(data)
+    require(text.count("</") + text.count("/>") <= MOST, TOO_MUCH)
+    require(not _DOCTYPE.match(text), NOT_PLAIN)
+    parser = etree.XMLParser(encoding="utf-8", resolve_entities=False, remove_comments=True, remove_pis=True)
     try:
-        reader.Parse(decoded(data), True)
-    except expat.ExpatError as error:
-        raise Refused(NOT_XML, line=reader.CurrentLineNumber) from error
-    assert tree.root is not None
-    return tree.namespace, tree.root
-
-
-class _TreeBuilder:
-    def __init__(self, reader: expat.XMLParserType) -> None:
-        self.reader = reader
-        self.root: Element | None = None
-        self.namespace = ""
-        self.open: list[Element] = []
-        self.count = 0
-
-    def refuse(self, *_declared: object) -> None:
-        raise Refused(NOT_PLAIN)
-
-    def start(self, name: str, attributes: dict[str, str]) -> None:
-        self.count += 1
-        namespace, _, local = name.rpartition(" ")
-        element = Element(local, self.reader.CurrentLineNumber, attributes)
-        require(len(self.open) < DEEPEST, NOT_XML, line=element.line)
-        require(self.count <= MOST, TOO_MUCH)
-        if self.open:
-            self.open[-1].parts.append(element)
-        else:
-            self.root = element
-            self.namespace = namespace
-        self.open.append(element)
-
-    def end(self, _name: str) -> None:
-        self.open.pop()
-
-    def say(self, text: str) -> None:
-        self.open[-1].texts.append(text)
+        root = etree.fromstring(text.encode(), parser)
+    except etree.XMLSyntaxError as error:
+        raise Refused(NOT_XML, line=error.lineno or 1) from error
+    if too_deep := root.xpath(f"({'/*' * (DEEPEST + 1)})[1]"):
+        raise Refused(NOT_XML, line=too_deep[0].sourceline)
+    return etree.QName(root).namespace or "", Element(root)
