@@ -24,6 +24,7 @@ from babel.messages.extract import DEFAULT_KEYWORDS, extract_from_file
 from babel.messages.pofile import read_po
 
 ROOT = Path(__file__).resolve().parent.parent
+ENGLISH = Path("micro_projects/translations/en")
 KEYWORDS = DEFAULT_KEYWORDS | {
     "_l": None,
     "N_": None,
@@ -105,7 +106,7 @@ def _sources(root: Path) -> Iterator[tuple[Path, str, dict[str, str]]]:
 
 def in_english(root: Path = ROOT) -> Iterator[tuple[Path, Message]]:
     """Yield (file, entry) for every English catalogue entry, including obsolete ones."""
-    for path in sorted((root / "micro_projects" / "translations" / "en").rglob("*.po")):
+    for path in sorted((root / ENGLISH).rglob("*.po")):
         with path.open("rb") as po:
             catalogue = read_po(po, locale="en", abort_invalid=True)
         for entry in [*catalogue, *catalogue.obsolete.values()]:
@@ -249,7 +250,7 @@ def _locate_translations(root: Path, ids: Collection[str]) -> dict[tuple[str | N
     """
     wanted = set(map(_quoted, ids))
     known = {}
-    for path in sorted((root / "micro_projects" / "translations" / "en").rglob("*.po")):
+    for path in sorted((root / ENGLISH).rglob("*.po")):
         stanzas = [
             stanza
             for stanza in path.read_text(encoding="utf-8").split("\n\n")
@@ -275,17 +276,33 @@ def missing(root: Path = ROOT, only: Collection[Path] | None = None) -> str:
     per_file: dict[Path, list[SourceMessage]] = defaultdict(list)
     for message in found.values():
         if message.needs_english and message.key not in known:
-            per_file[_choose_po_file(Path(message.places[0].rpartition(":")[0]), beside)].append(message)
+            per_file[_choose_po_file(root, Path(message.places[0].rpartition(":")[0]), beside)].append(
+                message
+            )
     return "\n".join(
         f"# ---- paste into {file}\n\n" + "\n".join(map(_stanza, entries))
         for file, entries in sorted(per_file.items())
     )
 
 
-def _choose_po_file(source: Path, beside: dict[Path, Counter[Path]]) -> Path:
-    """Return the .po file that holds most translations of a source file or, for a new file, of its folder."""
-    near = next((path for path in (source, *source.parents) if path in beside), None)
-    return beside[near].most_common(1)[0][0] if near else Path("micro_projects/translations/en")
+def _list_own_catalogues(root: Path, source: Path) -> list[Path]:
+    """Return the catalogues of the package that a module or template belongs to, largest first."""
+    package = source.parts[1].removesuffix("_work")  # the templates and catalogue of `bulk_work` are `bulk`
+    paths = [*(root / ENGLISH).glob(f"{package}.po"), *(root / ENGLISH).glob(f"{package}/*.po")]
+    return [path.relative_to(root) for path in sorted(paths, key=lambda path: -path.stat().st_size)]
+
+
+def _choose_po_file(root: Path, source: Path, beside: dict[Path, Counter[Path]]) -> Path:
+    """Return the catalogue of the source's package that holds most translations of the file, or else of its folder.
+
+    Other packages' catalogues count only for a source whose package has none, such as a shared template.
+    """
+    own = _list_own_catalogues(root, source)
+    for near in (source, *source.parents):
+        for catalogue, _count in beside[near].most_common():
+            if catalogue in own or not own:
+                return catalogue
+    return own[0] if own else ENGLISH
 
 
 def _stanza(message: SourceMessage) -> str:

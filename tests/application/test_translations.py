@@ -114,6 +114,22 @@ def test_missing_translation_suggests_po_file_of_neighbouring_messages(
     assert "# ---- paste into micro_projects/translations/en/part.po" in translations.missing(root)
 
 
+@pytest.mark.parametrize("source", ["micro_projects/execution/buttons.py", "templates/execution/page.html"])
+@pytest.mark.parametrize("own", ["execution/projects.po", "execution.po"])
+def test_missing_translation_stays_in_its_package_wherever_its_neighbours_are(
+    translations, tmp_path, source, own
+):
+    files = {
+        source: '{{ _("别处"), _("新的一句") }}',
+        translations.ENGLISH / "supervision/oversight.po": 'msgid "别处"\nmsgstr "Elsewhere"\n',
+        translations.ENGLISH / own: "",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text, encoding="utf-8")
+    assert translations.missing(tmp_path).startswith(f"# ---- paste into {translations.ENGLISH / own}\n")
+
+
 def test_missing_translations_of_uncommitted_files_leave_other_folders_unread(translations, tmp_path):
     root = project(tmp_path, template="{{ _('早已提交') }}", part=GOOD)
     for command in ("init -q", "add .", "-c user.name=t -c user.email=t@example.org commit -qm start"):
