@@ -13,7 +13,6 @@ from micro_projects.community.audit_trail.queries import newest_act
 from micro_projects.community.audit_trail.time_placeholders import NOW, any_of
 from micro_projects.disclosure.boards import proof_actions
 from micro_projects.disclosure.boards import queries as board_queries
-from micro_projects.disclosure.corrections import jobs as correction_jobs
 from micro_projects.disclosure.extensions import actions as extension_actions
 from micro_projects.disclosure.extensions import queries as extension_queries
 from micro_projects.disclosure.extensions.uptime_models import Outage
@@ -204,7 +203,6 @@ JOBS = (
         turns_on=lambda now: (newest_act(now), _get_conflict_check_queue().asked),
     ),
     Job("notice.gate", find_releasable_holds, open_gate, among=any_of(queries.select_releasable(NOW))),
-    correction_jobs.JOB,
     draw_completion.JOB,
     *reminder_jobs.JOBS,
     *REDACTION_JOBS,

@@ -81,8 +81,8 @@ def select_suspended_awards(now: Moment) -> Select[*tuple[Any, ...]]:
     return query.where(Award.cancelled_at.is_(None), Suspension.state == "imposed", Suspension.ends_at > now)
 
 
-def select_left_running() -> Select[*tuple[Any, ...]]:
-    """Select terminated projects that still have an open variation, pause or delivery task."""
+def select_left_running() -> Select[int]:
+    """Select the ids of terminated projects that still have an open variation, pause or delivery task."""
     has_open_work = or_(
         exists().where(Variation.project_id == Project.id, Variation.state.in_(OPEN_VARIATIONS)),
         exists().where(Pause.project_id == Project.id, Pause.resumed_at.is_(None)),
@@ -92,7 +92,7 @@ def select_left_running() -> Select[*tuple[Any, ...]]:
             ProjectTask.what.in_(OF_RUNNING),
         ),
     )
-    return select(Project.id, Project.state_since).where(Project.state == "terminated", has_open_work)
+    return select(Project.id).where(Project.state == "terminated", has_open_work)
 
 
 def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:

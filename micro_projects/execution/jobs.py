@@ -18,11 +18,9 @@ from micro_projects.execution.on_screen.procurement.models import Award
 from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.papers import notices as paper_notices
 from micro_projects.execution.papers.jobs import OUTCOMES_JOB
-from micro_projects.execution.papers.leftovers import LEFTOVERS_JOB
 from micro_projects.execution.project import deadline_actions, overdue_actions, queries
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.rules import REPORTED
-from micro_projects.execution.project.termination import termination_actions
 from micro_projects.execution.project.warranty import actions
 from micro_projects.execution.project.warranty import queries as warranty_queries
 from micro_projects.extensions import db
@@ -103,15 +101,6 @@ def drop_award(due: Due, now: datetime) -> None:
     award_actions.drop_if_suspended(CLOCK_ACTOR, project, now)
 
 
-def left_running(now: datetime) -> Iterator[Due]:
-    for project_id, since in db.session.execute(job_queries.select_left_running()):
-        yield Due(str(project_id), since)
-
-
-def clear_up(due: Due, now: datetime) -> None:
-    termination_actions.clear_up(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
-
-
 def keys_left(now: datetime) -> Iterator[Due]:
     """Quotation keys are left over after a termination, a rollback or a crash during the opening."""
     if procurement_sealing.pairs().empty():
@@ -130,7 +119,6 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     RATING_JOB,
     OUTCOMES_JOB,
-    LEFTOVERS_JOB,
     Job("procurement.key", keys_left, destroy_key),
     Job(
         "project.drop_award",
@@ -158,7 +146,6 @@ JOBS = (
         lapse_repair_order,
         among=any_of(job_queries.select_unasked_mendings(NOW)),
     ),
-    Job("project.clear_up", left_running, clear_up, among=any_of(job_queries.select_left_running())),
     Job(
         "project.progress",
         progress,

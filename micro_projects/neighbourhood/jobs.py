@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from micro_projects.community.audit_trail.time_placeholders import any_of
-from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.exchange import jobs as exchange_jobs
 from micro_projects.neighbourhood.indicators import jobs as indicator_jobs
 from micro_projects.neighbourhood.mediation import jobs as mediation_jobs
-from micro_projects.neighbourhood.problem_reports import clusters, funding_actions
+from micro_projects.neighbourhood.problem_reports import funding_actions
 from micro_projects.neighbourhood.service_requests import data_erasure, deadline_actions, queries
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 
@@ -62,16 +60,6 @@ def expire(due: Due, now: datetime) -> None:
     funding_actions.expire(CLOCK_ACTOR, _load_service_request(due), now)
 
 
-def left_behind(now: datetime) -> Iterator[Due]:
-    """Yield an item for each clustered request whose related requests have yet to join the cluster."""
-    for request_id, since in db.session.execute(clusters.select_left_behind()).all():
-        yield Due(str(request_id), since)
-
-
-def gather(due: Due, now: datetime) -> None:
-    clusters.gather(CLOCK_ACTOR, _load_service_request(due), now)
-
-
 def _to_due_items(service_requests: Sequence[ServiceRequest]) -> Iterator[Due]:
     for service_request in service_requests:
         assert service_request.due_at is not None
@@ -84,7 +72,6 @@ def _load_service_request(due: Due) -> ServiceRequest:
 
 JOBS = (
     indicator_jobs.JOB,
-    Job("matter.gather", left_behind, gather, among=any_of(clusters.select_left_behind())),
     Job("matter.overdue", late, note_late, among=ServiceRequest.state == "dispatched"),
     Job("matter.expire", to_expire, expire, among=ServiceRequest.state == "costly"),
     Job("matter.ask_again", to_ask, ask, among=ServiceRequest.state.in_(("answered", "solved"))),

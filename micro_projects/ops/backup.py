@@ -51,6 +51,7 @@ from micro_projects.ops import (
     rehearsal,
     restore_notice,
     startup,
+    upgrades,
 )
 from micro_projects.ops.damage import find_damage
 from micro_projects.ops.old_databases import KEPT, OldDatabase
@@ -221,7 +222,7 @@ def restore(app: Flask, folder: Path, ended_roles: str | None = None, *, replace
             if is_same_server:
                 old_databases.take_over_moved_file(read_clock())
             (_restore_sqlite if is_sqlite else _restore_postgres)(db.engine, backup_file)
-            needs_rebuild = startup.upgrade()
+            startup.upgrade()
             since = _get_backup_time()
             rehearsal.resume(app)
             ended = set() if is_same_server else new_server.ask_ended_roles(ended_roles, read_clock())
@@ -236,8 +237,7 @@ def restore(app: Flask, folder: Path, ended_roles: str | None = None, *, replace
                     click.echo(f"repeat this change by hand: {failure}", err=True)
                 staff = [] if is_same_server else new_server.end_access(ended, now)
             _keep_newer_uploads(folder, settings, list_withheld(entries))
-            if needs_rebuild:
-                startup.rebuild_derived_data()
+            upgrades.finish()  # late, so that they publish to the successor log and repeat nothing hidden
             if since is not None:
                 with begin_write() as now:
                     web_hookspecs.backup_restored.emit(since, now)

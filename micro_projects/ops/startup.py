@@ -13,7 +13,7 @@ import click
 from flask import Flask, Response, abort, current_app, request
 
 from micro_projects.extensions import db
-from micro_projects.ops import rehearsal, schema
+from micro_projects.ops import rehearsal, schema, upgrades
 from micro_projects.settings import WrongSetting
 
 SERVED = "district_served"
@@ -27,9 +27,11 @@ def migrate() -> None:
     from micro_projects.community.people.integrity import own_key
 
     check_database()
-    _upgrade_and_rebuild()
+    errors = _upgrade_with_steps()
     if not any(own_key()):  # an account that only migrates has other keys, and must seal nothing with them
         seal_with_server_keys()
+    if errors:
+        raise errors[0]
 
 
 def migrate_to_serve() -> None:
@@ -39,7 +41,7 @@ def migrate_to_serve() -> None:
     require_no_restore()
     check_database()  # before a row is read
     require_own_key()
-    _upgrade_and_rebuild()
+    _upgrade_with_steps()  # the scheduler retries a step that fails
     seal_with_server_keys()
     note_served()
 
@@ -75,32 +77,26 @@ def seal_with_server_keys() -> None:
     db.session.rollback()
 
 
-def _upgrade_and_rebuild() -> None:
-    needs_rebuild = upgrade()
+def _upgrade_with_steps() -> list[Exception]:
+    """Migrate, run the upgrade steps and return their errors."""
+    upgrade()
     rehearsal.resume(current_app)
-    if needs_rebuild or _is_first_start_of_release():
-        rebuild_derived_data()
+    if _is_first_start_of_release():
+        upgrades.begin()
+        with suppress(OSError):
+            _get_release_marker().write_text(schema.newest(), encoding="utf-8")
+    return upgrades.finish()
 
 
-def upgrade() -> bool:
-    """Return whether derived data (search indexes, missing drafts) still has to be rebuilt."""
-    mark = _get_upgrade_marker()
-    is_outdated = not schema.is_newest(db.engine)
+def upgrade() -> None:
+    """Migrate an outdated database, which then owes the upgrade steps."""
     with suppress(OSError):  # a migration-only account may have no writable data directory
-        mark.parent.mkdir(parents=True, exist_ok=True)
-        if is_outdated:
-            mark.touch()
-    if is_outdated:
+        current_app.extensions["settings"].home.mkdir(parents=True, exist_ok=True)
+    if not schema.is_newest(db.engine):
         from micro_projects.ops import migrations  # Alembic is slow to import and rarely needed
 
+        upgrades.begin()
         migrations.upgrade(db.engine)
-    return is_outdated or os.path.exists(mark)  # Path.exists raises on a permission error
-
-
-def _get_upgrade_marker() -> Path:
-    """The marker exists from the start of an upgrade until the derived data is rebuilt."""
-    home: Path = current_app.extensions["settings"].home
-    return home / "upgrade_begun"
 
 
 def _is_first_start_of_release() -> bool:
@@ -108,20 +104,21 @@ def _is_first_start_of_release() -> bool:
     if not current_app.extensions["settings"].shared:
         return False
     try:
-        return _get_rebuild_marker().read_text(encoding="utf-8") != schema.newest()
+        return _get_release_marker().read_text(encoding="utf-8") != schema.newest()
     except OSError:
         return True
 
 
-def _get_rebuild_marker() -> Path:
-    """The file records the schema version for which this server last rebuilt the derived data."""
-    return _get_upgrade_marker().with_name("derived")
+def _get_release_marker() -> Path:
+    """The file records the schema version for which this server last asked for the upgrade steps."""
+    home: Path = current_app.extensions["settings"].home
+    return home / "derived"
 
 
 def note_served() -> None:
     """Mark the directory as having served real data, so that the demo leaves its keys alone."""
     with suppress(OSError):
-        _get_upgrade_marker().with_name(SERVED).touch()
+        (current_app.extensions["settings"].home / SERVED).touch()
 
 
 def check_database() -> None:
@@ -199,29 +196,3 @@ def print_setup_instructions(app: Flask) -> None:
     if not queries.is_founded():
         with app.test_request_context():
             click.echo(setup_code.invitation(app.extensions["settings"].base_url))
-
-
-def rebuild_derived_data() -> None:
-    """Rebuild the derived data that migrations cannot compute, such as search indexes and missing drafts."""
-    from micro_projects.deliberation.council.live import state_updates
-    from micro_projects.execution.contractors import actions as contractor_actions
-    from micro_projects.execution.money.funds.statement import closing_actions
-    from micro_projects.execution.on_screen.settlement import actions as settlement_actions
-    from micro_projects.kernel.actor import CLOCK_ACTOR
-    from micro_projects.portal import search_index
-    from micro_projects.proposals.similar import actions as similar_actions
-    from micro_projects.supervision.library import actions as library_actions
-    from micro_projects.web.transactions import begin_write
-
-    with begin_write() as now:
-        similar_actions.index_all()
-        search_index.forget_withheld(now)
-        state_updates.write_missing(now)
-        contractor_actions.backfill_match_hashes(now)
-        settlement_actions.draft_missing(now)
-        library_actions.enter_missing(now)
-        closing_actions.close_past_years(CLOCK_ACTOR, now)
-    with suppress(OSError):
-        _get_upgrade_marker().unlink(missing_ok=True)
-        if current_app.extensions["settings"].shared:
-            _get_rebuild_marker().write_text(schema.newest(), encoding="utf-8")

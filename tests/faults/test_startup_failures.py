@@ -28,6 +28,7 @@ from support.accounts import WEB, as_unix_user, change_owner
 
 
 @pytest.mark.founded
+@pytest.mark.logs_errors
 def test_interrupted_upgrade_completes_on_next_start(inside, settings, founded, clock):
     def execute(statement) -> None:
         db.session.execute(statement)

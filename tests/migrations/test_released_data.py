@@ -5,9 +5,9 @@ from __future__ import annotations
 import shutil
 import sqlite3
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import closing
-from datetime import datetime
+from datetime import datetime, timedelta
 from io import BytesIO
 from pathlib import Path
 from typing import Any
@@ -24,12 +24,16 @@ from werkzeug.exceptions import HTTPException
 
 from builders.visitors import Visits
 from micro_projects.cli.main import register_commands
+from micro_projects.community.audit_trail.upgrade_record import FINISHED
 from micro_projects.community.next_steps.collector import build_area_scope, collect_steps
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.deliberation.viewpoints.sealed_answers import load_sheets
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.signing import integrity as signing_integrity
+from micro_projects.disclosure.signing import queries as signing_queries
+from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.facts.queries import load_facts
 from micro_projects.execution.facts.rules import add_up
 from micro_projects.execution.money.funds.queries import balance
@@ -41,6 +45,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.web import sole_community
 from support.client import Client
 from support.founded import PASSWORD
+from support.upgrades import run_upgrade_steps
 
 DATA = Path(__file__).with_name("data")
 OPENED = DATA / "0.1.0-opened.txt"
@@ -67,6 +72,16 @@ SEALED_ANSWERS = {"2.0.0": 208, "2.0.0-council": 0}
 """How many answers to open surveys each release from 2.0.0 on could unseal."""
 OPEN_BOXES = {"2.0.0": ["FT-GY-2026-R1", "FT-LH-2026B2-R1"]}
 """Backups leave these out, from 2.0.0 on."""
+_LOG = {"log", "log_entry", "log_node", "content_part"}
+REPAIRED = {
+    "0.1.0": {*_LOG, "journal", "payment_sending"},
+    "1.1.0": {*_LOG, "journal", "payment_sending"},
+    "1.2.0": {*_LOG, "file", "masked_text"},
+    "1.5.0-council": _LOG,
+}
+"""The tables that upgrade steps write besides `due_work`: they disclose sendings, and extend and disclose masks."""
+REWRITTEN = {"1.2.0": {"file", "masked_text"}}
+"""Those in which they change rows, besides the log's size."""
 COUNCIL_PAGES = ("/c/SQ-LHXQ/2025", "/log/SQ-LHXQ")
 
 
@@ -162,7 +177,15 @@ def test_released_data_survives_upgrade_and_pages_open(
 ) -> None:
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
         assert len(before) > 200
-        assert [query for query, rows in before.items() if Counter(new.execute(query)) != rows] == []
+        after = {query: Counter(new.execute(query)) for query in before}
+    assert name_tables(query for query in before if after[query] != before[query]) <= {
+        "due_work",
+        *REPAIRED.get(release, ()),
+    }
+    assert name_tables(query for query in before if before[query] - after[query]) <= {
+        "log",
+        *REWRITTEN.get(release, ()),
+    }
     with app.app_context():
         sole_community.forget()  # the `app` fixture presumes a district
         sole_community.load()
@@ -206,12 +229,42 @@ def test_released_data_is_backed_up_and_restored_without_upgrading_first(
     said = [line.partition(":")[0] for line in restored.output.splitlines()]
     assert (restored.exit_code, said) == (0, [*OPEN_BOXES.get(release, ()), "restored"])
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
-        lost = [query.split()[-1] for query, rows in before.items() if rows - Counter(new.execute(query))]
+        lost = name_tables(query for query, rows in before.items() if rows - Counter(new.execute(query)))
+        upgraded = new.execute("SELECT key FROM due_work WHERE job = ?", [FINISHED]).fetchall()
         losses = new.execute("SELECT subject_id FROM log_entry WHERE kind = 'round.restored'").fetchall()
         voting = new.execute("SELECT id FROM round WHERE state = 'open' AND public_key NOT NULL").fetchall()
     assert sorted(losses) == sorted(voting), "later ballots may be lost, and the log says so"
-    stopped_votes = ['"announcement"', '"ballot_box"']  # their calls to vote end early
-    assert lost == stopped_votes * (release in OPEN_BOXES) + ['"log"'] * bool(losses)
+    assert len(upgraded) == 1, "its upgrade steps are done"
+    stopped_votes = (
+        {"announcement", "ballot_box"} if release in OPEN_BOXES else set()
+    )  # their calls to vote end early
+    grown_log = {"log"} if losses or release in REPAIRED else set()
+    assert lost == stopped_votes | grown_log | REWRITTEN.get(release, set())
+
+
+def name_tables(queries: Iterable[str]) -> set[str]:
+    return {query.split()[-1].strip('"') for query in queries}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", ["1.5.0-council"])
+def test_init_publishes_repairs_but_leaves_the_way_back_open(
+    migrated: None, app: Flask, clock: ManualClock, home: Path, tmp_path: Path, release: str
+) -> None:
+    snapshot.unpack(tmp_path / "released", file=DATA / f"{release}.tar.xz")
+    for key in (tmp_path / "released" / snapshot.KEYS).glob("*.*"):
+        assert (home / snapshot.KEYS / key.name).read_bytes() == key.read_bytes()
+    clock.forward(timedelta(hours=1))
+    with app.app_context():
+        head = signing_queries.head()
+        assert head.size > head.signed
+        assert list(signing_integrity.signer()) == [], "the installer would roll back"
+        run_upgrade_steps()
+        assert signing_queries.head() == head
+        sign_due(app)
+        db.session.rollback()
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("SQ-LHXQ/2025")))
+    assert run_verifier(tmp_path / "bundle.zip")[1]["findings"] == []
 
 
 @pytest.mark.slow
@@ -278,6 +331,16 @@ def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
 def test_a_released_bundle_with_corrections_and_redactions_still_verifies(release: str) -> None:
     status, report = run_verifier(DATA / f"{release}-bundle.zip")
     assert (status, report["findings"]) == (3, [])
+
+
+@pytest.mark.parametrize("release", ["0.1.0", "0.2.0"])
+def test_a_bundle_with_the_first_name_of_the_rules_notice_still_verifies(release: str) -> None:
+    """Each release exported FT-LH/2026 from its own data folder."""
+    status, report = run_verifier(DATA / f"{release}-bundle.zip")
+    assert (status, report["findings"]) == (3, [])
+    assert "data/notices.atom" in {
+        line["where"] for line in report["cannot"] if line["code"] == "table_earlier"
+    }
 
 
 def json_key_paths(value: Any, above: str = "") -> Iterator[str]:

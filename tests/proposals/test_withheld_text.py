@@ -15,13 +15,13 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.extensions import db
-from micro_projects.ops import startup
 from micro_projects.portal import search_index
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import withheld_words
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -131,6 +131,6 @@ def test_upgrade_removes_redacted_text_from_search_index(story: Story) -> None:
     with begin_write() as now:  # as an earlier release left it
         search_index.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
     assert proposal.code in pages.sees("", "/search?q=摔倒")
-    startup.rebuild_derived_data()
+    run_upgrade_steps()
     assert proposal.code not in pages.sees("", "/search?q=摔倒")
     assert proposal.code in pages.sees("", "/search?q=座椅")

@@ -1,4 +1,7 @@
-"""The scheduled job that adds perceptual hashes to photos stored by earlier releases."""
+"""The scheduled job that adds perceptual hashes to photos stored by earlier releases.
+
+It is no upgrade step, because decoding a district's photos would keep the site closed for too long.
+"""
 
 from __future__ import annotations
 

@@ -10,7 +10,6 @@ from micro_projects.deliberation.council.convening.agenda_additions import items
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.models import Minutes
-from micro_projects.deliberation.council.motions import repeat_votes
 from micro_projects.deliberation.council.paper_records.queries import find_record
 from micro_projects.deliberation.council.paper_records.rules import TIME_TO_RECORD
 from micro_projects.deliberation.council.paper_records.timing_queries import (
@@ -126,7 +125,6 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     Job("secret_vote.key", keys_left, destroy_key),
     *seat_jobs.JOBS,
-    repeat_votes.JOB,
     Job("session.forgotten", list_abandoned_sessions, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
     Job(
         "session.unrecalled",

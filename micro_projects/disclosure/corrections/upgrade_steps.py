@@ -1,8 +1,8 @@
-"""Check each corrected record once for what its corrections did not reach, as those before release 1.6.0 could."""
+"""Check each corrected record once for what its corrections did not reach, as those up to release 1.5.0 could."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable
 from datetime import datetime
 
 from sqlalchemy import func, select
@@ -12,25 +12,24 @@ from micro_projects.disclosure.corrections.models import Correction
 from micro_projects.disclosure.corrections.rebuilding import Rebuilding, find_differences, list_subjects
 from micro_projects.disclosure.notices import voiding
 from micro_projects.extensions import db
-from micro_projects.kernel.jobs import Due, Job
+from micro_projects.kernel.upgrade_steps import UpgradeStep
 
 _IS_APPLIED = Correction.accepted & Correction.kind.not_in(("note", "posting"))
 
 
-def _list_corrected_codes(now: datetime) -> Iterator[Due]:
-    query = select(Correction.code, func.min(Correction.requested_at)).where(_IS_APPLIED)
-    for code, at in db.session.execute(query.group_by(Correction.code)):
-        yield Due(code, at)
+def _list_corrected_codes() -> Iterable[str]:
+    query = select(Correction.code).where(_IS_APPLIED).group_by(Correction.code)
+    return db.session.scalars(query.order_by(func.min(Correction.requested_at)))
 
 
-def _propose_rebuilding(due: Due, now: datetime) -> None:
-    source = queries.load_published(Correction.code == due.key, _IS_APPLIED)[-1].correction
-    if not list_subjects(due.key) and source.kind != "notice":  # its proposal has left the pool
+def _propose_rebuilding(code: str, now: datetime) -> None:
+    source = queries.load_published(Correction.code == code, _IS_APPLIED)[-1].correction
+    if not list_subjects(code) and source.kind != "notice":  # its proposal has left the pool
         return
-    voiding.review_notices([subject.id for subject in list_subjects(due.key)], now)
-    records = queries.list_records(due.key)
+    voiding.review_notices([subject.id for subject in list_subjects(code)], now)
+    records = queries.list_records(code)
     if records and any(find_differences(records[0])):
         actions.propose_rebuilding(source, Rebuilding.of(records[0]), now)
 
 
-JOB = Job("correction.rebuild", _list_corrected_codes, _propose_rebuilding, among=_IS_APPLIED)
+STEPS = (UpgradeStep("correction.rebuild", _propose_rebuilding, _list_corrected_codes),)

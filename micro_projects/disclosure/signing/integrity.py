@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from datetime import datetime
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -11,6 +12,7 @@ from typing import Any
 from flask import current_app
 from sqlalchemy import func, select
 
+from micro_projects.community.audit_trail.upgrade_record import is_during_upgrade
 from micro_projects.db.transactions import begin_snapshot
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.signing import keys, queries
@@ -99,13 +101,19 @@ def signer() -> Iterator[Finding]:
     if alarm is not None:
         yield Finding(SIGNED, f"log {head.code}: signing stopped at {alarm.at} with the alarm '{alarm.what}'")
     since = queries.waiting_since(head)
-    if since is not None and now() - since > queries.PATIENCE:
+    if since is not None and now() - since > queries.PATIENCE and not _awaits_first_start(head, since):
         yield Finding(
             SIGNED,
             f"log {head.code}: {head.size - head.signed} entries have been waiting for a signature since {since}",
         )
     if current_app.extensions["settings"].signer:
         yield from _check_key_folder(head, current_app.extensions["settings"].keys)
+
+
+def _awaits_first_start(head: queries.LogStatus, since: datetime) -> bool:
+    """An upgrade leaves what it publishes unsigned until the server starts, and `doctor` is run in between."""
+    newest = select(LogEntry.issued_at).where(LogEntry.log_id == head.id, LogEntry.index == head.size - 1)
+    return is_during_upgrade(since, db.session.scalars(newest).one())
 
 
 def _check_key_folder(head: queries.LogStatus, folder: Path) -> Iterator[Finding]:

@@ -31,11 +31,12 @@ from micro_projects.execution.papers import (
     signers,
 )
 from micro_projects.execution.papers.actions import require_waiting
-from micro_projects.execution.papers.leftovers import OUTLIVING, draft_claim
+from micro_projects.execution.papers.leftovers import draft_claim
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.project import award_queries, parties
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.disclosure_actions import disclose
+from micro_projects.execution.project.impossible_tasks import OUTLIVING
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS, LAPSES, MACHINE, PAYMENT, STATES
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import PAYMENT_RETURNED, url

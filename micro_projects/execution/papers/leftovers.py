@@ -5,45 +5,24 @@ What was finished on screen already counts as a fact, so only an unpaid claim be
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from datetime import datetime
-from typing import Any
 
-from sqlalchemy import Select, exists, func, select, update
+from sqlalchemy import exists, func, select
 
 from micro_projects.community.audit_trail.actions import write_audit_entry
-from micro_projects.community.audit_trail.time_placeholders import any_of
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
-from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.purchases.payee_queries import get_payee
 from micro_projects.execution.on_screen.purchases.queries import find_claim, list_receipts
 from micro_projects.execution.papers.models import Paper, PaperLine, PaperScan
 from micro_projects.execution.project import queries as project_queries
+from micro_projects.execution.project.impossible_tasks import IS_IMPOSSIBLE, IS_PURCHASE, end_impossible_tasks
 from micro_projects.execution.project.machine import FOLLOWS_PAPERS, KEPT
 from micro_projects.execution.project.models import Project, ProjectTask
-from micro_projects.execution.project.rules import ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.jobs import Due, Job
 
-OUTLIVING = ("answer_impression", "draw_evaluation", "evaluate", "terminate_council", "terminate_officer")
-"""The tasks that no paper replaces."""
 UNSETTLED = tuple(state for state in FOLLOWS_PAPERS if state != "settled")
-IS_PURCHASE = Project.purchase != ""
-HAS_PAPER_SUPPLIER = (
-    exists()
-    .where(Contract.project_id == Project.id, Contract.ended_at.is_(None))
-    .where(Contractor.id == Contract.contractor_id, Contractor.on_paper)
-    .correlate(Project)
-)
-"""The SQL condition that staff used to take the contractor's steps for it."""
-_IS_IMPOSSIBLE = ProjectTask.met_at.is_(None) & (
-    (ProjectTask.what == "purchase")
-    | (IS_PURCHASE & ProjectTask.what.not_in((*OUTLIVING, "confirm_reversal")))
-    | (ProjectTask.what.in_(("deliver", "request_acceptance", "rectify", *ASKS)) & HAS_PAPER_SUPPLIER)
-)
 _HAS_PAPERS = exists().where(Paper.project_id == Project.id)
 
 
@@ -79,38 +58,26 @@ def draft_claim(claim: PaymentRequest) -> Paper:
     return paper
 
 
-def _select_left_over() -> Select[*tuple[Any, ...]]:
+def list_left_over() -> list[str]:
+    """Return a key for each project with an impossible task or an undrafted claim: its id and its last task's."""
     task_ids = select(ProjectTask.project_id).join(Project, Project.id == ProjectTask.project_id)
     is_undrafted = IS_PURCHASE & Project.state.in_(UNSETTLED) & ~_HAS_PAPERS
     last_task = select(func.max(ProjectTask.id)).where(ProjectTask.project_id == Project.id)
-    return select(Project.id, Project.born_at, last_task.scalar_subquery()).where(
-        Project.id.in_(task_ids.where(_IS_IMPOSSIBLE).correlate(None)) | is_undrafted
+    query = select(Project.id, last_task.scalar_subquery()).where(
+        Project.id.in_(task_ids.where(IS_IMPOSSIBLE).correlate(None)) | is_undrafted
     )
+    return [f"{project_id}:{last_task_id}" for project_id, last_task_id in db.session.execute(query)]
 
 
-def list_left_over(now: datetime) -> Iterator[Due]:
-    """Each is due from the project's approval, so that it runs before any of its tasks is called overdue."""
-    for project_id, born_at, last_task_id in db.session.execute(_select_left_over()):
-        yield Due(f"{project_id}:{last_task_id}", born_at)
-
-
-def prepare_for_papers(due: Due, now: datetime) -> None:
+def prepare_for_papers(key: str, now: datetime) -> None:
     """End the tasks that nobody can do any more, and draft a purchase's claim, which can no longer be released."""
-    project = project_queries.by_id(int(due.key.partition(":")[0]))
-    is_own = Project.id == project.id
-    tasks = select(ProjectTask.id).join(Project, Project.id == ProjectTask.project_id)
-    task_ids = db.session.scalars(tasks.where(is_own, _IS_IMPOSSIBLE)).all()
-    db.session.execute(update(ProjectTask).where(ProjectTask.id.in_(task_ids)).values(met_at=now))
+    project = project_queries.by_id(int(key.partition(":")[0]))
+    end_impossible_tasks(project, now)
     claim = find_claim(project.id) if project.purchase else None
     if (
         claim
         and claim.state != "released"
-        and not db.session.scalar(select(Project.id).where(is_own, _HAS_PAPERS))
+        and not db.session.scalar(select(Project.id).where(Project.id == project.id, _HAS_PAPERS))
     ):
         db.session.add(draft_claim(claim))
         write_audit_entry(CLOCK_ACTOR, "project.save_draft_papers", project.ref, now, count=1)
-
-
-LEFTOVERS_JOB = Job(
-    "project.leftovers", list_left_over, prepare_for_papers, among=any_of(_select_left_over())
-)

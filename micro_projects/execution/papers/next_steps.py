@@ -20,11 +20,12 @@ from micro_projects.execution.next_steps.queries import build_record, is_in_scop
 from micro_projects.execution.papers import queries, signers
 from micro_projects.execution.papers.agenda import CLAIM_TASKS, ENTERING, Agenda
 from micro_projects.execution.papers.facts import STANDS
-from micro_projects.execution.papers.leftovers import HAS_PAPER_SUPPLIER, IS_PURCHASE, UNSETTLED
+from micro_projects.execution.papers.leftovers import UNSETTLED
 from micro_projects.execution.papers.models import Paper, PaperClaim, PaperOutcome
 from micro_projects.execution.papers.private_numbers.next_steps import list_review_steps
 from micro_projects.execution.papers.sheet_models import PrintedSheet
 from micro_projects.execution.payables.queries import HOLDS_MONEY, IS_CLAIM
+from micro_projects.execution.project.impossible_tasks import HAS_PAPER_SUPPLIER, IS_PURCHASE
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord

@@ -22,6 +22,7 @@ from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.payments.queries import reversal
 from micro_projects.execution.project import queries, rules
+from micro_projects.execution.project.impossible_tasks import OF_SUPPLIERS, end_impossible_tasks
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import ALL_APART, url
 from micro_projects.execution.project.recusal import find_barred
@@ -99,6 +100,8 @@ def open_task(
         )
     )
     db.session.flush()
+    if project.purchase or what in OF_SUPPLIERS:
+        end_impossible_tasks(project, now)
     request_substitute(project, what, holder, now, ref_id)
 
 

@@ -108,11 +108,11 @@ def _repoint_merged_requests(service_request: ServiceRequest) -> None:
     )
 
 
-def select_left_behind() -> Select[int, datetime]:
-    """Select (id, time clustered) of clustered requests that still have others merged into them."""
+def select_left_behind() -> Select[int]:
+    """Select the ids of clustered requests that still have others merged into them."""
     neighbour = get_alias(ServiceRequest, "neighbour")
     behind = select(neighbour.id).where(neighbour.joined_id == ServiceRequest.id).exists()
-    return select(ServiceRequest.id, ServiceRequest.state_since).where(ServiceRequest.signal_id > 0, behind)
+    return select(ServiceRequest.id).where(ServiceRequest.signal_id > 0, behind)
 
 
 def gather(by: Actor, matter: ServiceRequest, now: datetime) -> None:

@@ -30,6 +30,7 @@ from micro_projects.supervision.audits.exceptions.queries import list_exceptions
 from micro_projects.supervision.audits.flags.catalogue import evaluate_flags
 from micro_projects.supervision.audits.flags.peers import queries as peer_queries
 from support.plain_sql import assert_sql_rejected
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -146,6 +147,7 @@ def test_what_older_corrections_left_inconsistent_is_rebuilt_once_staff_confirm(
     summary = forms.connect().get(f"/api/v1/notices/{notice.code}").json()["summary"]
     typed = Field("summary", "公示正文", "text", summary)
     forms.correct_halfway(notice, {"summary": summary.replace("青禾", "白云")}, [typed])
+    run_upgrade_steps()
     works.pass_days(1)
     assert f"/corrections/{code}#" in forms.read("/desk", "finance").html
     assert read_delays(forms, code)[:2] == [10, 10]

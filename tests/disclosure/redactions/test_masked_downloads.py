@@ -22,11 +22,11 @@ from micro_projects.disclosure.masks.rules import HIDDEN
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.server.scheduler import tick
 from micro_projects.verification.evidence import bundle
 from micro_projects.voting.rounds.models import RoundProject
 from micro_projects.web.transactions import begin_write
 from support.disclosure_check import faults
+from support.upgrades import run_upgrade_steps
 
 pytestmark = pytest.mark.played
 REASON = {"ground": "advertising", "reason": "是广告。"}
@@ -182,13 +182,13 @@ def test_a_copy_that_outlasts_its_hiding_is_a_fault(year):
     assert finding_codes(year.verify()) == {("content", "copy_reversed")}
 
 
-def test_the_scheduler_signs_the_copies_of_an_earlier_release(year):
+def test_an_upgrade_signs_the_copies_of_an_earlier_release(year):
     with begin_write() as now:
         proposal = db.session.get_one(Proposal, year.proposal_id)
         mask_actions.hide("earlier", proposal, proposal.place_id, now)
         del db.session.info[shown_parts.REFRESHED]
     assert finding_codes(year.verify()) == {("content", "copy_unsigned")}
-    tick(year.app)
+    run_upgrade_steps()
     assert year.verify()["findings"] == []
 
 

@@ -30,6 +30,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.transactions import begin_write
+from support.upgrades import run_upgrade_steps
 
 pytestmark = pytest.mark.integration
 RELEASED = Path(__file__).parents[2] / "migrations" / "data" / "1.2.0.tar.xz"
@@ -61,6 +62,7 @@ def read(inside, client):
         return extract_text(response.data).replace("\r\n ", "")
 
     client.inspect = False
+    run_upgrade_steps()
     tick(inside)
     return read_page
 

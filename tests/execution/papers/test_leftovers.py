@@ -23,6 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 COST = Money.yuan(6_000)
@@ -40,6 +41,7 @@ def list_drafts(works):
 def assert_waits_for_papers(works):
     """However long the upgrade took, nobody is late, and the worker's desk leads to the papers."""
     works.clock.forward(timedelta(days=90))
+    run_upgrade_steps()
     works.pass_days(0.01)
     assert list(queries.list_open_tasks(works.project.id)) == []
     assert "project.overdue" not in db.session.scalars(select(LogEntry.kind)).all()
@@ -118,10 +120,21 @@ def test_a_paper_suppliers_claim_is_drafted_only_when_it_can_no_longer_be_releas
     works.requested("advance", 4_000)
     with begin_write():
         award_queries.contractor_of(works.as_("contractor1").id).on_paper = True
-    works.pass_days(0.01)
+    run_upgrade_steps()
     assert [task.what for task in queries.list_open_tasks(works.project.id)] == ["verify_payment"]
     assert list_drafts(works) == []
     assert f"/projects/{works.code}/papers" in CorrectionForms(works).read("/desk", "worker1").html
     papers.record(works, papers.paper(works, "delivery"))
     (draft,) = list_drafts(works)
     assert (draft.kind, draft.amount, draft.party) == ("payment", Money.yuan(4_000), works.firm(1).name)
+
+
+def test_a_paper_supplier_gets_no_task_from_a_step_taken_after_the_upgrade(works):
+    works.born(Money.yuan(21_000), "works").registered().procuring().quoted().awarded().contracted()
+    with begin_write():
+        award_queries.contractor_of(works.as_("contractor1").id).on_paper = True
+    run_upgrade_steps()
+    works.executing()
+    with begin_write() as now:
+        task_actions.open_task(works.project, "rectify", "contractor", now)
+    assert list(queries.list_open_tasks(works.project.id)) == []

@@ -18,6 +18,7 @@ from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.web.transactions import begin_write
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -53,7 +54,7 @@ def test_all_reporters_merged_into_signal_are_asked_to_confirm(
 
 
 @pytest.mark.each_database
-def test_scheduler_attaches_missed_co_reporters_to_signal(here: Neighbourhood, visits: Visits) -> None:
+def test_upgrade_attaches_missed_co_reporters_to_signal(here: Neighbourhood, visits: Visits) -> None:
     first = here.trouble("地上有个洞")
     visits.presses("resident20", f"/matters/{first.code}", "/also")
     here.trouble("井盖缺失", "resident03")
@@ -64,7 +65,7 @@ def test_scheduler_attaches_missed_co_reporters_to_signal(here: Neighbourhood, v
             db.update(ServiceRequest).where(ServiceRequest.id == first.id).values(**taken, due_at=None)
         )
     assert here.as_("resident20").id not in queries.reporters(signal)
-    visits.days(0)
+    run_upgrade_steps()
     assert_asked_to_confirm(here, visits, here.read(signal), "resident20")
 
 

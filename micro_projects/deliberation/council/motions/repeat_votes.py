@@ -26,7 +26,6 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.voiding import review_notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.next_steps import Link, OpenRecord
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
@@ -156,18 +155,3 @@ def find_fallen_votes(notice: Notice, subject_ids: Sequence[int]) -> dict[int, b
 def _notify(session: SubjectRow, role: str, message: Sentence, now: datetime) -> None:
     people = {holder.person_id for holder in people_queries.holders(session.path, now, (role,))}
     inbox.send_notification(people, message, f"/corrections/{session.code}", now)
-
-
-def _list_fallen_subjects(now: datetime) -> list[Due]:
-    query = select(AgendaItem.subject_id, Motion.state_since).join(Motion, Motion.item_id == AgendaItem.id)
-    rows = db.session.execute(query.where(_HAS_FALLEN, AgendaItem.subject_id.is_not(None)))
-    return [Due(str(subject_id), at) for subject_id, at in dict(rows.all()).items()]
-
-
-def _mark_notices(due: Due, now: datetime) -> None:
-    review_notices([int(due.key)], now)
-
-
-_HAS_FALLEN = (Motion.state == "voided") & Motion.awaits_repeat.is_not(None)
-JOB = Job("motion.mark_notices", _list_fallen_subjects, _mark_notices, among=_HAS_FALLEN)
-"""Releases before 1.6.0 did not mark the notices of a vote that fell."""

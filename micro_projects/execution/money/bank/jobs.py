@@ -1,4 +1,4 @@
-"""Scheduled jobs that publish each month's reconciliation and the sending of older payments. They never pay."""
+"""The scheduled job that publishes each month's reconciliation. It never pays."""
 
 from __future__ import annotations
 
@@ -13,10 +13,6 @@ from micro_projects.execution.money.bank.models import PayingAccount
 from micro_projects.execution.money.bank.rules import RECONCILED_AFTER
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.months import CYCLES, between, month_range
-from micro_projects.execution.on_screen.payments.models import PaymentRequest
-from micro_projects.execution.on_screen.sending import actions as sending_actions
-from micro_projects.execution.on_screen.sending import queries as sending_queries
-from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 
@@ -54,26 +50,7 @@ def reconcile(due: Due, now: datetime) -> None:
     )
 
 
-def find_earlier_sendings(now: datetime) -> Iterator[Due]:
-    """Yield the payments that went to the bank before sending was disclosed."""
-    for payment, _details in sending_queries.list_undisclosed(sending_queries.has_no_record()):
-        yield Due(str(payment.id), now)
-
-
-def disclose_sending(due: Due, now: datetime) -> None:
-    sending_actions.disclose_earlier_sending(
-        CLOCK_ACTOR, db.session.get_one(PaymentRequest, int(due.key)), now
-    )
-
-
 JOBS = (
-    Job(
-        "bank.disclose_sending",
-        find_earlier_sendings,
-        disclose_sending,
-        among=PayingAccount.opened_at.is_not(None),
-        turns_on=lambda now: True,  # only an upgrade makes it due, so once an hour is enough
-    ),
     Job(
         "bank.reconcile",
         months,

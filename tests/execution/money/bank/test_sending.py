@@ -23,6 +23,7 @@ from micro_projects.execution.on_screen.sending.integrity import check_sending
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW_ORDER = "/c/FT-LH/bank/orders/new"
@@ -125,7 +126,7 @@ def test_older_payments_are_unrecorded_unless_the_bank_has_them(bank):
     (outstanding,) = sending_queries.load_outstanding([bank.project.id], bank.now).values()
     assert outstanding.compute_sent(Money.yuan(6_910)) == Money.yuan(2_910)
     assert sending_queries.list_undisclosed()
-    bank.pass_days(1)
+    run_upgrade_steps()
     assert not sending_queries.list_undisclosed()
 
 

@@ -22,6 +22,7 @@ from micro_projects.execution.project import queries, task_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -109,12 +110,13 @@ def insert_legacy_open_rows(works: Works) -> None:
 
 
 @pytest.mark.each_database
-def test_scheduler_closes_legacy_open_items_of_terminated_project(works: Works, pages: ProjectPages) -> None:
+def test_upgrade_closes_legacy_open_items_of_terminated_project(works: Works, pages: ProjectPages) -> None:
     works.to_execution().terminating()
     pages.press("officer", "/terminate")
     insert_legacy_open_rows(works)
     assert "确认变更" not in pages.read("officer")
     assert "不能确认：项目已经终止" in pages.read("officer", "/variation")
+    run_upgrade_steps()
     works.pass_days(2)
     assert queries.open_variation(works.project.id) is None
     assert "未恢复，合同已提前结束" in pages.read("", "/plan")
