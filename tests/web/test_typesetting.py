@@ -306,6 +306,18 @@ def test_subprocess_typesetting_gives_same_bytes_and_reports_failure(monkeypatch
         typeset("document", {}, dated=AT)
 
 
+def test_documents_that_share_a_subprocess_are_the_same_as_alone(monkeypatch) -> None:
+    documents_data = [ORDINARY, document(documents.lead("另一份")), ORDINARY]
+    alone = [typeset("document", data, dated=AT) for data in documents_data]
+    monkeypatch.setattr(compiler, "own_process", True)
+    with compiler.share_process():
+        assert [typeset("document", data, dated=AT) for data in documents_data] == alone
+        for _ in range(2):  # the second finds the process gone
+            with pytest.raises(RuntimeError, match="typesetting ended with 1"):
+                typeset("document", {}, dated=AT)
+    assert typeset("document", ORDINARY, dated=AT) == alone[0]
+
+
 @pytest.mark.parametrize("size", ["a4", "large"])
 @pytest.mark.parametrize(
     "long", ["！" * 90, "…" * 90, "）!" * 60, "жш" * 70, "①★" * 50, "很长的名目" * 16], ids=range(6)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import sys
 
 if __name__ == "__main__":
-    sys.set_lazy_imports_filter(lambda *_: False)  # see decoder.py
+    sys.set_lazy_imports_filter(lambda _by, name, _names: name in {"_colorize", "inspect"})  # see decoder.py
 
 import json
 import math
@@ -16,7 +16,7 @@ import os
 from contextlib import suppress
 from io import BytesIO
 
-from PIL import Image
+from PIL import Image, PdfImagePlugin  # noqa: F401 - or Pillow loads every plugin to find it
 
 from micro_projects.community.files import decoder, pdf_fonts
 

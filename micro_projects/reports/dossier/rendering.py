@@ -77,8 +77,10 @@ def _run_renderer(bodies: Sequence[bytes], side: int, *, is_document: bool) -> l
         answers = zip(bodies, header, strict=True)
         return [Rendered(list(map(output.read, sizes)), int(total)) for _body, (sizes, total) in answers]
     except (OSError, TypeError, ValueError) as error:
+        if len(bodies) > 1:  # one file that ends the renderer must not take the others with it
+            return [_run_renderer([body], side, is_document=is_document)[0] for body in bodies]
         _log.warning("a file was left out of a folder because the renderer failed: %.300r", error)
-        return [Rendered()] * len(bodies)
+        return [Rendered()]
 
 
 def _pack_pages(rendered: Rendered) -> BytesIO:

@@ -7,6 +7,7 @@ from io import BytesIO
 from zipfile import ZipFile
 
 import pytest
+from pypdf import PdfReader
 
 from builders import papers
 from builders.objections import Objecting
@@ -63,6 +64,28 @@ def test_a_scan_returns_after_its_renderer_was_killed(approved, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr(decoder_sandbox, "TIMEOUT_SECONDS", 0)
         assert count_pictures(download(approved)) == 0
+    assert count_pictures(download(approved)) == 1
+
+
+def test_the_photos_of_several_papers_share_a_renderer_and_keep_their_order(approved):
+    sizes = [(700, 990), (600, 990), (500, 990)]
+    for size in sizes:
+        add_scan(approved, picture(size=size))
+    add_scan(approved, picture(size=(650, 990))).unlink()
+    with count_calls() as ran:
+        pdf = download(approved)
+    assert ran[decoder_sandbox.run_script.__code__] == 1
+    assert [image.image.size for page in PdfReader(BytesIO(pdf)).pages for image in page.images] == sizes
+
+
+def test_a_photo_that_ends_the_renderer_spoils_no_other(approved, monkeypatch):
+    add_scan(approved, picture(size=(70, 99)))
+    add_scan(approved, picture(size=(960, 1300)))
+    download(approved)
+    small, large = sorted(path.stat().st_size for path in list_cached(approved, "zip"))
+    for path in list_cached(approved, "*"):
+        path.unlink()
+    monkeypatch.setattr(decoder_sandbox, "MAX_ANSWER_BYTES", (small + large) // 2)
     assert count_pictures(download(approved)) == 1
 
 
