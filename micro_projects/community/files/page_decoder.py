@@ -8,7 +8,7 @@ from __future__ import annotations
 import sys
 
 if __name__ == "__main__":
-    sys.set_lazy_imports_filter(lambda *_: False)  # see decoder.py
+    sys.set_lazy_imports_filter(lambda _by, name, _names: name in {"_colorize", "inspect"})  # see decoder.py
 
 import os
 import re
@@ -55,9 +55,9 @@ def _decode(stream: IO[bytes], job: dict[str, Any]) -> _Answer:
         else:
             picture = decoder.open_upright(stream, job)[0]
         codes = _read_codes(picture, job["pattern"])
-        header, encoded = decoder.encode_picture(
-            picture.rotate(90 * codes.turns, expand=True), job["widths"], {}
-        )
+        if codes.turns:
+            picture = picture.rotate(90 * codes.turns, expand=True)
+        header, encoded = decoder.encode_picture(picture, job["widths"], {})
         pdf = _cut_page(document, number, codes.turns, job) if document else b""
         header |= {
             "code": codes.matching[0] if len(codes.matching) == 1 else "",
@@ -153,12 +153,12 @@ def _iter_views(picture: Image.Image) -> Iterator[Image.Image]:
     """Yield the picture in grey, then versions in which a dim, grainy, blurred or stamped code may show."""
     yield (grey := picture.convert("L"))
     factor = 2 if min(grey.size) > 2400 else 1
-    clear = ImageOps.autocontrast(grey.reduce(factor))
+    clear = ImageOps.autocontrast(grey := grey.reduce(factor))
     yield clear.filter(ImageFilter.BoxBlur(1))
     yield clear.filter(ImageFilter.UnsharpMask(4, 200, 0))
     # Red, blue, violet and green ink are each bright in one channel, and print in none.
     brightest = reduce(ImageChops.lighter, picture.reduce(factor).split())
-    if any(ImageChops.subtract(brightest, grey.reduce(factor)).histogram()[24:]):
+    if any(ImageChops.subtract(brightest, grey).histogram()[24:]):
         yield (brightest := ImageOps.autocontrast(brightest))
         yield brightest.point(lambda shade: min(255, 2 * shade))  # dark ink becomes as white as the paper
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 
 if __name__ == "__main__":
-    sys.set_lazy_imports_filter(lambda *_: False)  # see decoder.py
+    sys.set_lazy_imports_filter(lambda _by, name, _names: name in {"_colorize", "inspect"})  # see decoder.py
 
 import os
 from io import BytesIO

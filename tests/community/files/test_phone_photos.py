@@ -26,6 +26,20 @@ def test_jpeg_of_200_megapixels_is_accepted():
     assert (photo.width, photo.height) == (1920, 1440)
 
 
+def test_a_photo_keeps_its_sizes_and_the_file_by_which_a_repeat_is_recognised():
+    buffer = BytesIO()
+    Image.effect_mandelbrot((2400, 500), (-2, -1, 1, 1), 50).convert("RGB").save(buffer, "JPEG")
+    files = decode_photo(buffer.getvalue()).files
+    assert [Image.open(BytesIO(file)).size for file in files.values()] == [
+        (480, 100),
+        (960, 200),
+        (1920, 400),
+    ]
+    scaled = Image.open(buffer).resize((1920, 400), Image.Resampling.LANCZOS)
+    scaled.save(as_released := BytesIO(), "JPEG", quality=82, optimize=True, progressive=True)
+    assert files["1920"] == as_released.getvalue()
+
+
 @pytest.mark.parametrize("brand", [b"avif", b"mif1"])
 def test_avif_is_accepted_and_turned_upright(brand):
     exif = Image.Exif()
