@@ -76,22 +76,34 @@ def modules(name: str) -> tuple[ModuleType, ...]:
 
 def blueprints() -> Iterator[Blueprint]:
     """Import every ``*views.py`` to register its routes, then yield each package's blueprint, lowest layer first."""
-    _import_all("*views.py")
+    _import_all("views")
     for module in modules("blueprint"):
         yield module.bp
 
 
 def load_models() -> None:
     """Import every ``*models.py``, so that SQLAlchemy's metadata and the triggers are complete."""
-    _import_all("*models.py")
+    _import_all("models")
     for table in filter(user_text.list_columns, sorted(Base.metadata.tables)):
         triggers.add_cell_triggers(table)
 
 
-def _import_all(pattern: str) -> None:
+def _import_all(suffix: str) -> None:
+    for name in _list_module_names():
+        if name.endswith(suffix):
+            import_module(name)
+
+
+@cache
+def _list_module_names() -> list[str]:
+    """Walk the source once, and not its bytecode: `rglob` took a tenth of a second."""
     root = Path(__file__).parent
-    for path in sorted(root.rglob(pattern)):
-        import_module(".".join(("micro_projects", *path.relative_to(root).with_suffix("").parts)))
+    paths: list[tuple[str, ...]] = []
+    for folder, subfolders, files in root.walk():
+        subfolders[:] = set(subfolders) - {"__pycache__", "translations"}
+        package = folder.parts[len(root.parts) - 1 :]
+        paths += [(*package, file) for file in files if file.endswith(".py")]
+    return [".".join(parts).removesuffix(".py") for parts in sorted(paths)]
 
 
 def connect() -> None:
