@@ -44,7 +44,10 @@ _WITHOUT_YEAR = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}-[A-Z]\d+(?:-\d
 
 
 class Scanned(NamedTuple):
-    """`kind` is `path`, `letter` (voting code), `slip` (activation code), `subject` or `words`."""
+    """What was typed or scanned at the counter.
+
+    `kind` is `path`, `letter` (voting code), `slip` (activation code), `subject` or `words`.
+    """
 
     kind: str
     value: str

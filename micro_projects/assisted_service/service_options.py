@@ -247,7 +247,10 @@ def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:
 
 
 def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[ServiceOption]:
-    """The options must not reveal whether the resident voted another way."""
+    """Yield the ways in which staff can help with this round.
+
+    The options must not reveal whether the resident voted another way.
+    """
     title = round_pages.title_of(round_)
     allowed = round_.channels.split()
     entry = resident.entry.code
@@ -266,7 +269,10 @@ def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -
 
 
 def _build_account_groups(place: Place, resident: Hit, now: datetime) -> list[Group]:
-    """The accounts of role holders may need an administrator."""
+    """Return the counter's actions for an account and its roll entry.
+
+    The accounts of role holders may need an administrator.
+    """
     correction = ServiceOption(
         _("更正信息、移出名册"),
         url_for("people.roll_entry", place=place.code, code=resident.entry.code, mend=1),

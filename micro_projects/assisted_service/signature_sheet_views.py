@@ -29,7 +29,10 @@ from micro_projects.web.transactions import begin_form_write
 
 @dataclass(frozen=True, slots=True)
 class SignatureLine:
-    """`why` is `none`, `short`, `twice`, `already` or `author`, or empty if the name counts."""
+    """A name on a signature sheet, with its matches.
+
+    `why` is `none`, `short`, `twice`, `already` or `author`, or empty if the name counts.
+    """
 
     typed: str
     hits: Sequence[Hit]

@@ -77,6 +77,9 @@ def locate_proposal(state: str, notice: str = "", *, is_held: bool = False) -> P
 
 
 def locate_delivery(state: str, *, is_direct: bool) -> Position:
-    """A direct project, which is urgent or imported, had no discussion or disclosure here."""
+    """Return a project's position in the procedure.
+
+    A direct project, which is urgent or imported, had no discussion or disclosure here.
+    """
     skipped = range(EXECUTE) if is_direct else ()
     return Position(AFTER if state == "past" else EXECUTE, state, skipped)

@@ -37,12 +37,18 @@ def list_due_motions(place_id: int, now: datetime, /) -> list[AgendaDue]:
 
 @KindHook
 def list_due_motions_for_subject(place_id: int, now: datetime, subject_id: int, /) -> list[AgendaDue]:
-    """This optional hook avoids listing all of a community's due motions."""
+    """Return the pending motions about one subject.
+
+    This optional hook avoids listing all of a community's due motions.
+    """
 
 
 @KindHook
 def apply_motion_decision(subject_id: int, choice: str, by: Actor, now: datetime, /) -> None:
-    """`choice` is `carry`, `lose` or specific to the motion's purpose, such as `defer`."""
+    """Apply the council's decision to the motion's subject.
+
+    `choice` is `carry`, `lose` or specific to the motion's purpose, such as `defer`.
+    """
 
 
 @Hook

@@ -57,7 +57,10 @@ class Cycle(IsSubject, HasState, Base):
 
 
 class Phase(Base):
-    """Its dates are the earliest possible: a notice period may delay a phase but never advance it."""
+    """A dated phase of a cycle.
+
+    Its dates are the earliest possible: a notice period may delay a phase but never advance it.
+    """
 
     __tablename__ = "phase"
     __table_args__ = (

@@ -51,7 +51,10 @@ class FieldGroup:
 
 
 def build_field_groups(form: PlanCycle, before: Cycle | None) -> list[FieldGroup]:
-    """Leave out the budget and who decides. Groups with errors start expanded."""
+    """Return the form's rule fields by group.
+
+    Leave out the budget and who decides. Groups with errors start expanded.
+    """
     previous = before.pack if before else None
     groups = []
     for group in GROUPS:

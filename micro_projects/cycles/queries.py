@@ -144,7 +144,10 @@ def find_for_new_proposal(place_id: int, now: datetime) -> Cycle | None:
 
 
 def is_phase_running(now: datetime) -> ColumnElement[bool]:
-    """This covers phases with an end date, which only proposing has."""
+    """Return the SQL condition that a phase is in progress.
+
+    This covers phases with an end date, which only proposing has.
+    """
     return (Phase.starts_at <= now) & (Phase.ends_at > now)
 
 

@@ -33,7 +33,10 @@ def _select_unannounced_phases(now: Moment) -> Select[Phase]:
     """Build the query for running proposing phases whose start or closing reminder has not been announced."""
 
     def was_announced(occasion: str) -> Exists:
-        """`occasion` is the start or the imminent end of proposing."""
+        """Return the SQL condition that residents were told.
+
+        `occasion` is the start or the imminent end of proposing.
+        """
         return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
 
     ends_soon = (Phase.ends_at <= now + SOON) & ~was_announced("proposing-ends")

@@ -232,7 +232,10 @@ def _compute_notice_progress(notice: NoticeSummary, stage: int, status: str, now
 def _compute_proposing_progress(
     window: Window, ruleset_notice: NoticeSummary | None, now: datetime
 ) -> CycleProgress:
-    """`window` is the proposing period, and `ruleset_notice` the public notice of the cycle's rules."""
+    """Return a cycle's stage, status and deadline before notice D1.
+
+    `window` is the proposing period, and `ruleset_notice` the public notice of the cycle's rules.
+    """
     starts, ends = window
     if ruleset_notice is not None and ruleset_notice.ends_at is not None and not ruleset_notice.passed:
         return _compute_notice_progress(ruleset_notice, BEFORE, "pack", now)

@@ -56,7 +56,10 @@ class Gap(NamedTuple):
 
 
 def empty_offices(actor: Actor, now: datetime) -> list[TaskItem]:
-    """Vacant and expiring roles are tasks for administrators, and information for other staff."""
+    """Return the items about vacant and expiring roles.
+
+    Vacant and expiring roles are tasks for administrators, and information for other staff.
+    """
     paths = actor.paths(*TOLD)
     today = now.astimezone(ZONE).date()
     if not paths:
@@ -97,7 +100,10 @@ def _find_first_vacant_day(rows: Sequence[StaffTerm], today: date) -> date | Non
 
 
 def _find_vacancies(rows: Sequence[StaffTerm], terms: Terms, today: date) -> list[Gap]:
-    """The highest area comes first. A vacancy that affects several communities appears once."""
+    """Return the vacancies in required roles.
+
+    The highest area comes first. A vacancy that affects several communities appears once.
+    """
     places = {row.path: row for row in rows}
     gaps: dict[tuple[str, str, date], Gap] = {}
     for community in (place for place in places.values() if place.has_cycle):
@@ -131,7 +137,10 @@ def _build_vacancy_task(
     facts: dict[str, Any],
     due: datetime | None = None,
 ) -> TaskItem:
-    """Use `admin_message` if the actor administers the area, and `other_message` if not."""
+    """Build the item about an area's vacant roles.
+
+    Use `admin_message` if the actor administers the area, and `other_message` if not.
+    """
     place = gaps[0].place
     facts = facts | {"place": place.name, "role": _join_role_names([gap.role for gap in gaps])}
     if "admin" in actor.roles_in(place.path):
@@ -142,7 +151,10 @@ def _build_vacancy_task(
 def _build_admin_vacancy_tasks(
     actor: Actor, district: StaffTerm, terms: Terms, today: date
 ) -> Iterator[TaskItem]:
-    """Warn early: once the district has no administrator, only the server operator can appoint one."""
+    """Yield a warning if the district has, or will soon have, no administrator.
+
+    Warn early: once the district has no administrator, only the server operator can appoint one.
+    """
     day = _find_first_vacant_day(terms[district.path, "admin", None], today)
     if day is None:
         return

@@ -36,7 +36,10 @@ def encode_instant(at: datetime) -> Any:
 
 
 def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
-    """PostgreSQL uses COPY. `columns` is space-separated; values must be in the driver's format."""
+    """Insert many rows in order.
+
+    PostgreSQL uses COPY. `columns` is space-separated; values must be in the driver's format.
+    """
     if not rows:
         return
     connection = db.session.connection()
@@ -80,7 +83,10 @@ def refresh_statistics(*models: Any) -> None:
 
 
 def insert_few(connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]]) -> None:
-    """PostgreSQL gets the rows as one JSON value, so the statement is the same for any number."""
+    """Insert a few rows, replacing those with the same `key`.
+
+    PostgreSQL gets the rows as one JSON value, so the statement is the same for any number.
+    """
     if connection.dialect.name == "sqlite":
         connection.execute(_build_sqlite_insert(table, tuple(rows[0])), rows)
     else:

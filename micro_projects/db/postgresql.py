@@ -131,7 +131,10 @@ class Connection(psycopg.Connection[Any]):
 
     @classmethod
     def to(cls, arguments: dict[str, Any]) -> Connection:
-        """Connect in autocommit, as BEGIN is sent explicitly; statements are prepared only if direct."""
+        """Open a connection.
+
+        Connect in autocommit, as BEGIN is sent explicitly; statements are prepared only if direct.
+        """
         options = {**NETWORK, "application_name": "micro-projects", **arguments}
         options |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
         try:

@@ -119,7 +119,10 @@ def _build_actor_parameters(actor: Actor) -> dict[str, Any]:
 
 
 def get_alias[M](model: type[M], part: str) -> type[M]:
-    """An alias costs as much as a small query, so the same `part` always gives the same cached one."""
+    """Return an alias of `model`.
+
+    An alias costs as much as a small query, so the same `part` always gives the same cached one.
+    """
     if (model, part) not in _ALIASES:
         alias = aliased(model)
         inspect(alias).selectable.c  # noqa: B018 - its columns are made before another thread sees it

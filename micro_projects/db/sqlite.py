@@ -193,7 +193,10 @@ def limit_wait(pooled: Any, seconds: float | None) -> Iterator[None]:
 
 
 def moved_mark(database: str | None) -> Path:
-    """The file is locked during a move to PostgreSQL, and non-empty after it."""
+    """Return the path of the file that marks a SQLite database as moved.
+
+    The file is locked during a move to PostgreSQL, and non-empty after it.
+    """
     return Path(f"{database}.moved")
 
 
@@ -203,7 +206,10 @@ def has_moved(database: str | None) -> bool:
 
 
 def is_closed(database: str | None) -> bool:
-    """A running or completed move to PostgreSQL blocks writes; an interrupted one does not."""
+    """Return whether this SQLite database refuses writes.
+
+    A running or completed move to PostgreSQL blocks writes; an interrupted one does not.
+    """
     try:
         with moved_mark(database).open("rb") as mark:
             if mark.read(1):

@@ -98,7 +98,10 @@ def _end_reading(_sender: object) -> None:
 
 
 def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
-    """Querying outside a transaction saves the BEGIN and ROLLBACK round trips before a write."""
+    """Run one query and return its rows.
+
+    Querying outside a transaction saves the BEGIN and ROLLBACK round trips before a write.
+    """
     with db.engine.connect().execution_options(alone=True) as connection:
         return connection.execute(question, values).all()
 
@@ -114,7 +117,7 @@ _CALLBACKS_KEY = "once the act is written"
 
 
 def after_commit(do: Callable[[], None]) -> None:
-    """`do` is never called if the transaction rolls back."""
+    """Call `do` once the transaction commits. `do` is never called if the transaction rolls back."""
     db.session().info.setdefault(_CALLBACKS_KEY, []).append(do)
 
 

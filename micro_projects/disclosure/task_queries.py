@@ -23,7 +23,10 @@ from micro_projects.kernel.tasks import MOST
 
 
 class BoardTask(NamedTuple):
-    """`what` is `post`, `new` (replace it), `look` (check it is there) or `box` (empty the box)."""
+    """A notice and the worker's task for it.
+
+    `what` is `post`, `new` (replace it), `look` (check it is there) or `box` (empty the box).
+    """
 
     notice: Notice
     what: str
@@ -77,7 +80,10 @@ def _is_printout_outdated() -> ColumnElement[bool]:
 
 
 def is_draw_needed() -> ColumnElement[bool]:
-    """The hook for the draw's purpose gives the condition; it is true if there is no hook."""
+    """Return the SQL condition that a draw is still needed.
+
+    The hook for the draw's purpose gives the condition; it is true if there is no hook.
+    """
     purposes = hookspecs.select_lot_needed.kinds()
     return case(
         *((RandomDraw.purpose == purpose, hookspecs.select_lot_needed(purpose)) for purpose in purposes),

@@ -102,7 +102,10 @@ def drop_award(due: Due, now: datetime) -> None:
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
-    """Quotation keys are left over after a termination, a rollback or a crash during the opening."""
+    """Yield the leftover private keys of invitations to quote.
+
+    Quotation keys are left over after a termination, a rollback or a crash during the opening.
+    """
     if procurement_sealing.pairs().empty():
         return
     for file in procurement_sealing.pairs().left_behind(procurement_queries.running_keys()):
@@ -110,7 +113,10 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
 
 def destroy_key(due: Due, now: datetime) -> None:
-    """Recheck under the write lock, because a new invitation's key exists before its row."""
+    """Shred a leftover quotation key.
+
+    Recheck under the write lock, because a new invitation's key exists before its row.
+    """
     for file in procurement_sealing.pairs().left_behind(procurement_queries.running_keys()):
         if file.name == due.key:
             atomic_file.shred(file)

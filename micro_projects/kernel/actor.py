@@ -50,11 +50,17 @@ class Actor:
 
     @property
     def bound_by(self) -> tuple[Holding, ...]:
-        """Use this for prohibitions: it includes roles suspended for lack of two-step verification."""
+        """Return all the actor's roles.
+
+        Use this for prohibitions: it includes roles suspended for lack of two-step verification.
+        """
         return self.holdings + self.resting
 
     def is_bound_by(self, roles: frozenset[str]) -> bool:
-        """Roles in any area count, including those suspended for lack of two-step verification."""
+        """Return whether the actor has one of `roles`.
+
+        Roles in any area count, including those suspended for lack of two-step verification.
+        """
         return any(holding.role in roles for holding in self.bound_by)
 
     def holds(self, roles: frozenset[str], path: str) -> bool:

@@ -40,7 +40,7 @@ def check_of(code: str) -> str:
 
 
 def generate_code(length: int) -> str:
-    """`length` includes the check character; the entropy is 5 × (length - 1) - 0.21 bits."""
+    """Return a random code. `length` includes the check character; the entropy is 5 × (length - 1) - 0.21 bits."""
     return of_secret(secrets.token_bytes(32), length)
 
 

@@ -56,7 +56,10 @@ def dump_entry(value: Value) -> bytes:
 
 
 def load_entry(data: bytes) -> Value:
-    """Raise `NotCanonical` if the entry exceeds 65,535 bytes or is not byte for byte canonical JSON."""
+    """Decode a log entry.
+
+    Raise `NotCanonical` if the entry exceeds 65,535 bytes or is not byte for byte canonical JSON.
+    """
     _check_entry_size(data)
     return load(data)
 

@@ -37,7 +37,10 @@ def read_monotonic_seconds() -> float:
 
 
 def measure_jump(before: ClockReading, now: ClockReading) -> timedelta:
-    """A server may be off across a reboot, so a forward jump then counts only beyond `MOST_AT_BOOT`."""
+    """Return how far the wall clock jumped between two readings.
+
+    A server may be off across a reboot, so a forward jump then counts only beyond `MOST_AT_BOOT`.
+    """
     elapsed = now.at - before.at
     if before.boot == now.boot and now.counted >= before.counted:
         return timedelta(seconds=elapsed - (now.counted - before.counted))

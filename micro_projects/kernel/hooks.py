@@ -34,7 +34,10 @@ class Declaration[**P, R]:
         self.functions: dict[str, tuple[Callable[P, R], ...]] = {}
 
     def register(self, kind: str, function: Callable[P, R]) -> None:
-        """Registering again changes nothing, since a process may create several applications."""
+        """Register a function for `kind`.
+
+        Registering again changes nothing, since a process may create several applications.
+        """
         registered = self.functions.get(kind, ())
         if function not in registered:
             self.functions[kind] = (*registered, function)

@@ -22,7 +22,10 @@ def lengthen_id_number(number: str) -> str:
 
 
 def list_id_forms(number: str) -> list[str]:
-    """The current form comes first. Earlier releases hashed the short form as typed, irreversibly."""
+    """Return the forms in which an ID number may be stored.
+
+    The current form comes first. Earlier releases hashed the short form as typed, irreversibly.
+    """
     current = lengthen_id_number(number.strip().upper())
     short = current[:6] + current[8:17]
     return [current, short] if short != current and lengthen_id_number(short) == current else [current]

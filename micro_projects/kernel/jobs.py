@@ -58,7 +58,7 @@ class Job:
 
 
 def require_due(still: object) -> None:
-    """A job uses this to recheck, inside its transaction, that its work item is `still` due."""
+    """Raise `Refused` unless a job's item is `still` due inside its transaction."""
     require(still, WRONG_STATE)
 
 

@@ -79,7 +79,10 @@ def draw(codes: Iterable[str], log_root: bytes, number: str) -> Draw:
 
 
 def redraw(disclosed: Draw, codes: Iterable[str]) -> bool:
-    """Invalid values give False rather than an exception, as they may come from an untrusted file."""
+    """Return whether repeating the draw gives `disclosed`.
+
+    Invalid values give False rather than an exception, as they may come from an untrusted file.
+    """
     try:
         return draw(codes, disclosed.log_root, disclosed.number) == disclosed
     except ValueError, Refused:

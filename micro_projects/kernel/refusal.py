@@ -31,7 +31,10 @@ class Refusal:
 
 
 class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
-    """`facts` fill the refusal's placeholders; `web.errors` renders it as a page or problem JSON."""
+    """A business rule was broken.
+
+    `facts` fill the refusal's placeholders; `web.errors` renders it as a page or problem JSON.
+    """
 
     def __init__(self, refusal: Refusal, **facts: Any) -> None:
         """Create the exception for the violated business rule `refusal`; `facts` fill its message's placeholders."""

@@ -241,7 +241,7 @@ def _appoint_staff(
 def _seat_members(
     by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _PersonResolver, now: datetime
 ) -> None:
-    """Missing seats are created; an existing one must be available."""
+    """Seat the plan's council members. Missing seats are created; an existing one must be available."""
     existing_seats = queries.seats({where[member.community].id for member in new})
     for member in new:
         place = where[member.community]

@@ -30,7 +30,10 @@ _NAME = re.compile(r"[^\W_][\w·（）()\-#]{0,39}")
 
 
 def _fill_contact_details(community: NewPlace, grids: Sequence[WorkbookRow]) -> NewPlace:
-    """Use values on which the grid rows agree, but no grid worker's phone, which may be personal."""
+    """Fill in a community's missing address and phone.
+
+    Use values on which the grid rows agree, but no grid worker's phone, which may be personal.
+    """
 
     def get_common_value(column: str) -> str:
         """Return the column's value if all grid rows that fill it agree, otherwise an empty string."""

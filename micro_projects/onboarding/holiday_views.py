@@ -88,7 +88,10 @@ def calendar_sample() -> Response:
 @bp.post("/people/holidays")
 @allow("places.import_calendar")
 def bring_holidays() -> ResponseReturnValue:
-    """A pasted notice gives one year's holidays, and possibly days of the previous December."""
+    """Preview or import the holiday notice.
+
+    A pasted notice gives one year's holidays, and possibly days of the previous December.
+    """
     form = Holidays()
     try:
         require(form.validate(), FORM_INCOMPLETE)
@@ -103,7 +106,10 @@ def bring_holidays() -> ResponseReturnValue:
 @bp.post("/people/holidays/table")
 @allow("places.import_calendar")
 def bring_calendar() -> ResponseReturnValue:
-    """Only the listed days change, unless `whole` says that the table replaces entire years."""
+    """Preview or import a calendar table.
+
+    Only the listed days change, unless `whole` says that the table replaces entire years.
+    """
     form = CalendarFile()
     choices = read_column_choices(CALENDAR)
     whole_years = "whole" in request.form

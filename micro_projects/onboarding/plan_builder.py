@@ -80,7 +80,10 @@ EMPLOYER = N_("成员的工作单位未予登记，利害关系由本人登录�
 
 
 def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "", term: str = "") -> Plan:
-    """`known` maps existing areas to their codes; `term` is the default for rows without one."""
+    """Build a setup plan from a workbook's rows.
+
+    `known` maps existing areas to their codes; `term` is the default for rows without one.
+    """
     district_key = next((key for key in known if len(key) == 1), None) or _find_district_key(rows, district)
     if district_key is None:
         return Plan(

@@ -196,7 +196,10 @@ def drop_existing_roles(plan: Plan, today: date) -> tuple[Plan, int]:
 
 
 def _check_name_mismatches(plan: Plan, person_ids: Mapping[tuple[str, ...], int]) -> Plan:
-    """A misplaced id would give a role to a stranger: another name is a fault, a similar one a warning."""
+    """Compare each ID number's name with the one already registered.
+
+    A misplaced id would give a role to a stranger: another name is a fault, a similar one a warning.
+    """
     numbered = {
         person: person_ids[person.same]
         for person in plan.humans()

@@ -43,7 +43,10 @@ def invitation(address: str) -> str:
 
 
 def verify_code(code: str, address: str) -> None:
-    """The right code authorises this browser session; wrong ones are rate-limited by `address`."""
+    """Check a typed setup code.
+
+    The right code authorises this browser session; wrong ones are rate-limited by `address`.
+    """
     normalized = base32.normalize_code(code)
     require(base32.is_valid_code(normalized, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
     if not hmac.compare_digest(_hash_code(normalized), _read_stored_hash()):

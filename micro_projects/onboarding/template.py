@@ -81,7 +81,10 @@ def _add_sheet(book: Workbook, name: str) -> None:
 
 
 def build_minimal_workbook(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> bytes:
-    """`above` is (district, subdistrict, community); `name` and `phone` are the administrator's."""
+    """Build a setup workbook from the short form.
+
+    `above` is (district, subdistrict, community); `name` and `phone` are the administrator's.
+    """
     from openpyxl import Workbook
 
     book = Workbook()

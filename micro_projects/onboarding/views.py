@@ -248,7 +248,10 @@ def _render_preview(
     choices: Mapping[str, str],
     extra: list[str] | None = None,
 ) -> str:
-    """`existing_count` counts roles and seats already there; `choices` holds manual column mappings."""
+    """Render the page that confirms a setup plan.
+
+    `existing_count` counts roles and seats already there; `choices` holds manual column mappings.
+    """
     admin_office = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
     return render_template(
         "onboarding/preview.html",

@@ -182,7 +182,10 @@ def _copy_database(engine: Engine, file: Path) -> list[str]:
 
 
 def find_restore_fault(folder: Path) -> str:
-    """A PostgreSQL dump cannot be read without loading it, so the live database is checked instead."""
+    """Return why `restore` would refuse this backup, or "".
+
+    A PostgreSQL dump cannot be read without loading it, so the live database is checked instead.
+    """
     try:
         if db.engine.dialect.name == "sqlite":
             with _open_copy(folder / SQLITE) as copy:

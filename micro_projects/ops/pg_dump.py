@@ -87,6 +87,9 @@ def _get_server_address(engine: Engine) -> dict[str, Any]:
 
 
 def _is_read_only(engine: Engine) -> bool:
-    """Poolers reject PGOPTIONS, so a read-only default is overridden only if needed."""
+    """Return whether transactions default to read-only.
+
+    Poolers reject PGOPTIONS, so a read-only default is overridden only if needed.
+    """
     with engine.connect() as connection:
         return connection.exec_driver_sql("SHOW default_transaction_read_only").scalar() == "on"

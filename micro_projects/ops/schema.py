@@ -18,7 +18,10 @@ MIGRATIONS = top() / "migrations" / "versions"
 
 
 def is_newest(engine: Engine) -> bool:
-    """A later migration is accepted too, so that old servers can restart during a rolling upgrade."""
+    """Return whether the database has this release's last migration.
+
+    A later migration is accepted too, so that old servers can restart during a rolling upgrade.
+    """
     return _read_revision(engine) >= newest()
 
 

@@ -100,7 +100,10 @@ def upgrade() -> None:
 
 
 def _is_first_start_of_release() -> bool:
-    """This matters in a cluster, where old servers may have written since the migration."""
+    """Return whether this host of a cluster starts this release for the first time.
+
+    This matters in a cluster, where old servers may have written since the migration.
+    """
     if not current_app.extensions["settings"].shared:
         return False
     try:

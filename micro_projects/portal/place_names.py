@@ -13,7 +13,10 @@ from micro_projects.web.i18n.locale import language
 
 
 def translate_place_name(name: str | None) -> str:
-    """Fall back to Chinese. Names never change, so they are cached per process."""
+    """Return an area's name in the reader's language.
+
+    Fall back to Chinese. Names never change, so they are cached per process.
+    """
     if not name or language() != "en":
         return name or ""
     if name == EVERYBODY:  # the constituency of a seat that has no area

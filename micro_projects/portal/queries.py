@@ -271,7 +271,10 @@ def _select_cycle_meetings(
 def _select_sessions_and_rounds(
     path: str, *round_filters: ColumnElement[bool]
 ) -> Select[CouncilSession, Round]:
-    """Each row is (session, None) or (None, round); a round must match a `counting` condition."""
+    """Select the coming or running meetings and rounds.
+
+    Each row is (session, None) or (None, round); a round must match a `counting` condition.
+    """
     live = CouncilSession.state.in_(("convened", "checking_in", "open")) & CouncilSession.announced_on.is_(
         None
     )

@@ -69,7 +69,10 @@ def load_owners(entries: Sequence[SearchEntry]) -> dict[int, tuple[str, str | No
 
 
 def _select_entries_with_terms(terms: Sequence[str]) -> Select[int]:
-    """The query is driven by the longest term, which is probably the rarest."""
+    """Select the index entries that contain all the terms.
+
+    The query is driven by the longest term, which is probably the rarest.
+    """
     first, *others = sorted(terms, key=len, reverse=True)
     query = select(SearchTerm.entry_id).where(SearchTerm.term == first)
     for term in others:

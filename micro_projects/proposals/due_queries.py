@@ -103,7 +103,10 @@ def _has_procedure_proposals_in(
 
 
 def _select_phases_with_proposals(name: str, state: str) -> Select[Phase]:
-    """This uses a join, because an EXISTS would scan every cycle."""
+    """Select the phase `name` of cycles with proposals in `state`.
+
+    This uses a join, because an EXISTS would scan every cycle.
+    """
     query = select(Phase).join(ProposalCount, ProposalCount.cycle_id == Phase.cycle_id)
     return query.where(Phase.name == name, ProposalCount.in_state == state, SOME)
 
@@ -165,7 +168,10 @@ def round_over(cycle_id: SQLColumnExpression[int], simplified: Simplified = Fals
 
 
 def _has_voted(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
-    """This mirrors `rules.round_over`: there is a result or a decision, and nothing is on a ballot."""
+    """Return the SQL condition that a cycle's vote is over.
+
+    This mirrors `rules.round_over`: there is a result or a decision, and nothing is on a ballot.
+    """
     repeated = _has_procedure_proposals_in(cycle_id, rules.UNDER_WAY, simplified) & _is_last_round_void(
         cycle_id, simplified
     )

@@ -164,7 +164,10 @@ def urgent_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 
 
 def waits_for(subject_id: int, notice: Notice) -> bool:
-    """A proposal no longer waits for a notice once it ended or went back, or its vote was voided."""
+    """Return whether the proposal's next step waits for this notice.
+
+    A proposal no longer waits for a notice once it ended or went back, or its vote was voided.
+    """
     if notice.kind not in WAIT_FOR:
         return True
     proposal = queries.by_id(subject_id)

@@ -98,7 +98,10 @@ def draft_upcoming_motions(earliest: Mapping[Proposal, datetime | None], /) -> l
 
 @Hook
 def check_minuted_in_other_cycle(proposal: Proposal, /) -> bool:
-    """If the deciding session belongs to another cycle, the decision needs its own public log entry."""
+    """Return whether the deciding meeting belongs to another cycle.
+
+    If the deciding session belongs to another cycle, the decision needs its own public log entry.
+    """
 
 
 @Hook

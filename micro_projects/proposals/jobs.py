@@ -108,7 +108,7 @@ def appeals_over(now: datetime) -> Iterator[Due]:
 
 
 def close_appeals(due: Due, now: datetime) -> None:
-    """Ending the cycle later checks this job's completion record."""
+    """Close a cycle's appeals against screening. Ending the cycle later checks this job's completion record."""
     cycle = cycle_queries.by_id(int(due.key))
     notice = queries.first_notice(int(due.key), "D1")
     require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
@@ -139,12 +139,15 @@ def version_owed(now: datetime) -> Iterator[Due]:
 
 
 def remind_version(due: Due, now: datetime) -> None:
-    """`due` carries the id of the upheld objection's demand for a new text."""
+    """Remind an author to write the new text. `due` carries the id of the upheld objection's demand for a new text."""
     rerun_actions.remind(CLOCK_ACTOR, queries.by_id(queries.rerun(int(due.key)).proposal_id), now)
 
 
 def versions_late(now: datetime) -> Iterator[Due]:
-    """The key includes the deadline for the demanded text, because it can be extended."""
+    """Yield the proposals whose new text is overdue.
+
+    The key includes the deadline for the demanded text, because it can be extended.
+    """
     owed = due_queries.list_open_reruns()
     working_days = calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}

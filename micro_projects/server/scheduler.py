@@ -233,7 +233,10 @@ def _run_due_items(tick_state: _TickState) -> int:
 
 
 def _list_next_round(previous: Pending, list_pending: Callable[[set[str] | None], Pending]) -> Pending:
-    """Between a job's batches only `Job.affects` are asked; every job is asked before another runs."""
+    """Return the items to try after the oldest of `previous`.
+
+    Between a job's batches only `Job.affects` are asked; every job is asked before another runs.
+    """
     tried = [job for _, job in _select_oldest(previous)]
     if not tried or any(job.affects is None for job in tried):
         return list_pending(None)
@@ -329,7 +332,10 @@ def _must_wait(job: Job) -> bool:
 
 
 def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
-    """Skip the query if none were due last time and neither `turns_on` nor the hour has changed."""
+    """Return a job's due items.
+
+    Skip the query if none were due last time and neither `turns_on` nor the hour has changed.
+    """
     if job.turns_on is None:
         return list(job.due(at))
     read = {} if read is None else read

@@ -140,7 +140,10 @@ def _parse_id_number(value: Value, column_format: ColumnFormat) -> str:
 
 
 def telephone(typed: str) -> str:
-    """A mobile gets 11 digits and a landline a dash after its area code; an invalid one is empty."""
+    """Normalise a phone number.
+
+    A mobile gets 11 digits and a landline a dash after its area code; an invalid one is empty.
+    """
     stripped = typed.removesuffix(".0")
     digits = re.sub(r"[\-()]", "", stripped)
     mobile = _MOBILE.fullmatch(digits)

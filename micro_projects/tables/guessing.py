@@ -56,7 +56,10 @@ def sample_columns(sheet: Sheet, below: int) -> dict[int, list[Value]]:
 def guess_columns(
     table: Table, taken: Collection[str], headings: Mapping[int, str], samples: Mapping[int, Sequence[Value]]
 ) -> tuple[dict[str, int], dict[int, str]]:
-    """Return the unambiguous guesses (key to index) and those for the user to decide (index to key)."""
+    """Match unrecognised headings to the columns not yet `taken`.
+
+    Return the unambiguous guesses (key to index) and those for the user to decide (index to key).
+    """
     scores = {
         (column.key, place): score
         for column in table.columns

@@ -89,7 +89,10 @@ RIVAL_COLUMN = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Headings:
-    """`places` maps column keys to indexes; `written` maps indexes to all headings, known or not."""
+    """A located heading row.
+
+    `places` maps column keys to indexes; `written` maps indexes to all headings, known or not.
+    """
 
     sheet: Sheet
     first: int
@@ -505,7 +508,10 @@ def _match_single_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[st
 
 
 def _match_double_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
-    """An upper cell is a prefix or suffix of all the headings it spans; None if it is no heading."""
+    """Read two rows as one heading.
+
+    An upper cell is a prefix or suffix of all the headings it spans; None if it is no heading.
+    """
     if row_index + 1 >= len(sheet.rows):
         return None
     above = sheet.rows[row_index]

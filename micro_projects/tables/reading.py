@@ -137,7 +137,10 @@ def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) ->
 def read_below(
     at: Headings, table: Table, defaults: Mapping[int, Mapping[str, Value] | None] | None = None
 ) -> ParsedTable:
-    """`defaults` gives zero-based rows values for empty cells by key, or None if the caller reads one."""
+    """Parse the rows below located headings.
+
+    `defaults` gives zero-based rows values for empty cells by key, or None if the caller reads one.
+    """
     defaults = defaults or {}
     last = len(at.sheet.rows)
     while last > at.below and not any(at.sheet.rows[last - 1]):
@@ -153,7 +156,10 @@ def read_below(
 
 
 def read_records(at: Headings, table: Table, records: Mapping[int, Mapping[str, Value]]) -> ParsedTable:
-    """No row is taken for a total or remark; `records` gives zero-based rows their default values."""
+    """Parse rows that the caller knows to be records.
+
+    No row is taken for a total or remark; `records` gives zero-based rows their default values.
+    """
     reader = _RowParser(at, table)
     for number, defaults in records.items():
         reader.add_record(number, at.sheet.rows[number], defaults)
@@ -450,7 +456,10 @@ class _RowParser:
             self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
 
     def result(self) -> ParsedTable:
-        """Refuse conflicting duplicate columns, and unknown columns in a strict table."""
+        """Return the parsed table with its notes.
+
+        Refuse conflicting duplicate columns, and unknown columns in a strict table.
+        """
         for first, second in self.at.twice:
             if any(
                 _get_cell(row, first) != _get_cell(row, second) != ""

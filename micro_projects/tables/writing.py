@@ -18,7 +18,10 @@ WIDEST = 48
 
 
 def as_csv(headings: Sequence[str], rows: Iterable[Sequence[Cell]], encoding: str = "gb18030") -> bytes:
-    """Escape formulas; Chinese software expects GB18030, and a tab keeps long numbers as text."""
+    """Return the rows as CSV.
+
+    Escape formulas; Chinese software expects GB18030, and a tab keeps long numbers as text.
+    """
     out = io.StringIO(newline="")
     writer = csv.writer(out)
     writer.writerow(headings)

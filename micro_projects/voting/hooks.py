@@ -140,7 +140,10 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """A result not adopted stays counted and may be moved again. The council never swaps projects."""
+    """Adopt the result if the motion carried.
+
+    A result not adopted stays counted and may be moved again. The council never swaps projects.
+    """
     if choice == "carry":
         result_actions.adopt(by, queries.by_id(subject_id), now)
 
@@ -170,7 +173,10 @@ def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None
 
 
 def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """The council decides these itself. One that lacks a condition can only be voted down."""
+    """Return a motion for each proposal that skips the residents' vote.
+
+    The council decides these itself. One that lacks a condition can only be voted down.
+    """
     motions = _draft_resolutions(dict.fromkeys(list_lacking_conditions(place_id)))
     for round_ in queries.of_place(place_id, "frozen", "reconciled"):
         if round_.resolve_by != "council":

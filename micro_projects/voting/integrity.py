@@ -254,7 +254,10 @@ def keys() -> Iterator[Finding]:
 
 
 def _is_done_with_sealed_ballots(round_: Round) -> bool:
-    """After a large round ends undecrypted, the scheduler deletes its ballots later, before the key."""
+    """Return whether the round should have no sealed ballots left.
+
+    After a large round ends undecrypted, the scheduler deletes its ballots later, before the key.
+    """
     if round_.opened_at is not None or round_.key_destroyed_at is not None:
         return True
     return round_.state in ("adopted", "void") and few_voted(round_)

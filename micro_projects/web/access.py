@@ -102,7 +102,10 @@ def permit(by: Actor, act: str, place_id: int, path: str) -> None:
 
 
 def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
-    """Use this to show or hide controls, never to enforce; `by` is None if anonymous."""
+    """Return whether `permit` would allow `by`.
+
+    Use this to show or hide controls, never to enforce; `by` is None if anonymous.
+    """
     from micro_projects.kernel.refusal import Refused
 
     if by is None:

@@ -67,7 +67,10 @@ class SlotHoldingStream:
         self._seated = True
 
     def sit_for(self, answer: Response) -> None:
-        """Only a 200 to a GET takes a slot. Other statuses lose their body, since a 412 would stream it."""
+        """Take a slot for streaming `answer`, or raise `Refused` (503).
+
+        Only a 200 to a GET takes a slot. Other statuses lose their body, since a 412 would stream it.
+        """
         if answer.status_code != 200:
             answer.set_data(b"")
         elif request.method == "GET":

@@ -24,7 +24,7 @@ def now() -> datetime:
 
 
 def real_now() -> datetime:
-    """Ignore any demo offset, for external parties such as authenticator apps and witnesses."""
+    """Return the real time. Ignore any demo offset, for external parties such as authenticator apps and witnesses."""
     return real_time(current_app.extensions["clock"])
 
 

@@ -100,7 +100,10 @@ def handle_form[T](
 def _redisplay(
     render_page: Callable[[], ResponseReturnValue], status: int, reasons: list[str], error_lines: list[str]
 ) -> Response:
-    """If the page no longer shows the error, because a concurrent change removed the form, insert it."""
+    """Show the page again with `status`.
+
+    If the page no longer shows the error, because a concurrent change removed the form, insert it.
+    """
     response = make_response(render_page())
     if response.status_code != 303:
         _insert_errors_and_lost_text(response, reasons, error_lines)

@@ -110,7 +110,10 @@ def _is_redisplayed_long_text(field: UnboundField) -> bool:
 
 
 def list_long_text_names(kind: type[Form] = Form) -> set[str]:
-    """This serves requests that built no form. A name that any subclass uses for a secret is left out."""
+    """Return the long text fields of `kind` that may be shown again.
+
+    This serves requests that built no form. A name that any subclass uses for a secret is left out.
+    """
     fields = list(_iter_declared_fields(kind))
     secret_names = {name for name, field in fields if _is_secret_text(field)}
     return {name for name, field in fields if _is_redisplayed_long_text(field)} - secret_names
@@ -226,7 +229,10 @@ def reject_personal_numbers(_form: Any, field: Field) -> None:
 
 
 def between(field: Field, first: datetime, last: datetime, if_earlier: str = "") -> None:
-    """A wrong year would stay in the public log; `if_earlier` advises on a true date before `first`."""
+    """Require a date from `first` to `last`.
+
+    A wrong year would stay in the public log; `if_earlier` advises on a true date before `first`.
+    """
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
     def check_date_range(_form: Any, typed: Field) -> None:

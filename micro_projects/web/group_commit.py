@@ -94,7 +94,10 @@ def write_in_group[S, T](
 def _commit_batch(
     writes: list[_QueuedWrite], write_batch: Callable[[Sequence[Any], datetime], Sequence[Any]]
 ) -> None:
-    """If `write_batch` raises, retry each request alone to isolate the failure."""
+    """Write a batch in one transaction, and wake its callers.
+
+    If `write_batch` raises, retry each request alone to isolate the failure.
+    """
     is_writing = False
     try:
         with begin_write(shared=True) as at:

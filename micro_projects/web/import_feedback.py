@@ -46,7 +46,10 @@ def build_preview(
     said: Mapping[str, str] | None = None,
     faults: Sequence[Fault] | None = None,
 ) -> ImportPreview:
-    """`said` holds the user's choices; `faults` replaces the table's own if the importer found more."""
+    """Return the first rows, notes and questions of a parsed table.
+
+    `said` holds the user's choices; `faults` replaces the table's own if the importer found more.
+    """
     columns = [column for column in table.columns if column.key in read.written]
     rows = [
         (row.line, [_format_cell(row.cells[column.key], column.kind) for column in columns])

@@ -27,7 +27,10 @@ def load_choices(table: Table, place: str = "") -> dict[str, Choices]:
 
 
 def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] = (), place: str = "") -> None:
-    """Use a transaction of its own. Without `layouts`, heading signatures come from the form."""
+    """Store the choices of a finished import.
+
+    Use a transaction of its own. Without `layouts`, heading signatures come from the form.
+    """
     if layouts:
         choices = layouts[0].choices
         signatures = [layout.signature for layout in layouts]

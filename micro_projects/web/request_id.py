@@ -10,7 +10,10 @@ _KEY = "micro_projects.request_id"
 
 
 def get_request_id() -> str:
-    """An ID sent by the client is ignored: it could carry personal data into the logs."""
+    """Return the current request's ID, or "" outside a request.
+
+    An ID sent by the client is ignored: it could carry personal data into the logs.
+    """
     if not has_request_context():
         return ""
     return str(request.environ.setdefault(_KEY, uuid4().hex[-12:]))

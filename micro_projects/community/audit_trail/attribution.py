@@ -73,5 +73,5 @@ def _get_subject_tables() -> frozenset[str]:
 
 @cache
 def _get_models_by_kind() -> dict[str, Any]:
-    """A record's kind is its table name, except for payments."""
+    """Map record kinds to their models. A record's kind is its table name, except for payments."""
     return _get_models_by_table() | {"payment": _get_models_by_table()["payment_request"]}

@@ -19,7 +19,10 @@ LATELY = timedelta(hours=2)
 
 
 def newest_act(now: datetime) -> int | None:
-    """The scheduler watches this audit entry id to recheck jobs that any action can make due."""
+    """Return the id of the latest audit entry.
+
+    The scheduler watches this audit entry id to recheck jobs that any action can make due.
+    """
     return db.session.scalar(_NEWEST)
 
 

@@ -56,7 +56,10 @@ def send_notification(
 
 
 def send_urgent_throttled(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:
-    """Others can trigger this repeatedly, so it is not urgent if one from the last day is unread."""
+    """Send an urgent notification.
+
+    Others can trigger this repeatedly, so it is not urgent if one from the last day is unread.
+    """
     recipients = {person_id for person_id in people if person_id is not None}
     recently_alerted = queries.find_alerted_since(recipients, sentence.msgid, now - timedelta(days=1))
     send_notification(recipients - recently_alerted, sentence, url, now, at_once=True)
@@ -247,7 +250,7 @@ def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def add_followers(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
-    """Skip those who already follow the subject or once unfollowed it."""
+    """Subscribe people to a subject. Skip those who already follow the subject or once unfollowed it."""
     existing_ids = {row.person_id for row in queries.list_follows(ref.id)}
     new_ids = sorted({person_id for person_id in people if person_id is not None} - existing_ids)
     since = bulk.encode_instant(now)

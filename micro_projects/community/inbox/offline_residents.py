@@ -17,7 +17,10 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 def without_address(person_ids: Sequence[int]) -> list[int]:
-    """Only configured channels count. An account does not, as nobody visits its inbox unprompted."""
+    """Return the people whom no message can reach.
+
+    Only configured channels count. An account does not, as nobody visits its inbox unprompted.
+    """
     reached = activation_queries.reached_by(person_ids, ADDRESSES)
     return [person_id for person_id in dict.fromkeys(person_ids) if person_id not in reached]
 

@@ -123,7 +123,10 @@ def list_pending_slips(paths: Sequence[str], now: datetime) -> list[PendingSlips
 def _select_pending_slips(
     below: Sequence[str], now: datetime, *, channels: tuple[str, ...]
 ) -> Select[Announcement, Place, int]:
-    """Only unexpired, fully delivered announcements in or below these paths are included."""
+    """Count, by announcement and community, the residents who still need a printed slip.
+
+    Only unexpired, fully delivered announcements in or below these paths are included.
+    """
     return (
         select(Announcement, Place, func.count(RollEntry.id))
         .join(Place, Place.id == Announcement.place_id)

@@ -57,7 +57,10 @@ def choice(person_id: int) -> Preferences:
 
 
 def choices(person_ids: Sequence[int]) -> dict[int, Preferences]:
-    """Fall back to SMS if the chosen address was deleted. Without SMS, the default is WeChat."""
+    """Return notification preferences by person id.
+
+    Fall back to SMS if the chosen address was deleted. Without SMS, the default is WeChat.
+    """
     default = "wechat" if "wechat" in channels() and "sms" not in channels() else "sms"
     saved = {
         row.person_id: Preferences(default if row.channel and not has_address else row.channel, row.least)
@@ -68,7 +71,10 @@ def choices(person_ids: Sequence[int]) -> dict[int, Preferences]:
 
 @built_once
 def _select_choices(person_ids: Sequence[int]) -> Select[DeliveryChoice, bool]:
-    """Each preference comes with whether an address is stored for the chosen channel."""
+    """Select notification preferences.
+
+    Each preference comes with whether an address is stored for the chosen channel.
+    """
     has_address = exists().where(
         PersonSecret.person_id == DeliveryChoice.person_id,
         PersonSecret.kind == case(ADDRESSES, value=DeliveryChoice.channel),

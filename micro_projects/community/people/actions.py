@@ -100,7 +100,10 @@ def record_attempts(keys: Iterable[bytes], now: datetime) -> None:
 
 
 def attempt_keys(login: str, address: str) -> list[bytes]:
-    """The rate-limit keys combine login and IP address, so that nobody can lock others out."""
+    """Return a sign-in's rate-limit keys.
+
+    The rate-limit keys combine login and IP address, so that nobody can lock others out.
+    """
     return [queries.vault().index("attempt", f"{rules.typed_login(login)}|{address}")]
 
 
@@ -162,7 +165,10 @@ def keep_secret(person_id: int, kind: str, value: str) -> None:
 
 
 def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
-    """An empty `value` deletes it. Codes sent to the old one are cancelled; the caller audits."""
+    """Set a contact address.
+
+    An empty `value` deletes it. Codes sent to the old one are cancelled; the caller audits.
+    """
     if value == (queries.secret(person_id, kind) or ""):
         return
     revocation.end_sent([person_id], [kind], now)
@@ -319,7 +325,7 @@ def add_role_holding(
 
 
 def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datetime) -> None:
-    """A council seat and the district's last administrator cannot be ended this way."""
+    """End a role from the date `on`. A council seat and the district's last administrator cannot be ended this way."""
     permit(by, "people.end_role", place.id, place.path)
     require(holding.place_id == place.id, rules.NO_HOLDING)
     require(holding.role not in rules.BY_SEATS, rules.THROUGH_SEATS)

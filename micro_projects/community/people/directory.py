@@ -84,7 +84,10 @@ def list_unlisted_holders(place: Place) -> list[KnownPerson]:
 
 
 def list_namesakes(place: Place, name: str, *, with_former: bool = False) -> list[KnownPerson]:
-    """Search the roll and all who ever held office in or above it; `with_former` adds those who left."""
+    """Return the people of this name.
+
+    Search the roll and all who ever held office in or above it; `with_former` adds those who left.
+    """
     ever_listed = select(RollEntry.person_id).filter_by(place_id=place.id).correlate(None)
     residents = ever_listed if with_former else _select_residents(place)
     local = union(_select_holders(queries.list_ancestor_paths(place.path)), residents)
@@ -143,7 +146,10 @@ def _require_unambiguous(people: Sequence[KnownPerson], name: str) -> KnownPerso
 
 
 def resolve_roll_code(by: Actor, place_id: int, typed: str) -> str:
-    """Only those who may read the roll can use names, so that nobody else learns who is on it."""
+    """Turn a typed name into its roll code, and leave any other text as it is.
+
+    Only those who may read the roll can use names, so that nobody else learns who is on it.
+    """
     typed = typed.strip()
     place = db.session.get_one(Place, place_id)
     person = find_typed(place, typed) if may(by, "people.roll", place.id, place.path) else None

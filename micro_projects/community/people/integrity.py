@@ -106,7 +106,10 @@ def check_transition_roles() -> Iterator[Finding]:
 
 
 def _has_role_for_step(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> bool:
-    """The role must have been held on the date and in the area of the audited transition `step`."""
+    """Return whether a role term entitled the person to take the step.
+
+    The role must have been held on the date and in the area of the audited transition `step`.
+    """
     roles = allowed_roles.union(*(STANDS_FOR.get(role, ()) for role in allowed_roles))
     day = step.at.astimezone(ZONE).date()
     return any(

@@ -46,7 +46,7 @@ def prepare_blind_indexes(due: Due) -> blind_index.PreparedIndex:
 
 
 def store_blind_indexes(due: Due, now: datetime, ready: blind_index.PreparedIndex) -> None:
-    """Refuse if an entry changed meanwhile, so that the next pass retries."""
+    """Store the prepared blind indexes. Refuse if an entry changed meanwhile, so that the next pass retries."""
     change_detection.require_same(ready.seen)
     blind_index.put(ready)
 

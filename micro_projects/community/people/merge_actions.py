@@ -38,12 +38,15 @@ class FrozenRollEntry(NamedTuple):
 
     @property
     def idle(self) -> bool:
-        """A frozen roll entry can be dropped if it has not voted and shares no household ballot."""
+        """Whether the entry can be dropped from the frozen roll: it has not voted and shares no household ballot."""
         return not (self.shared or self.voted)
 
 
 def doubles() -> Iterator[tuple[int, ...]]:
-    """Duplicates share an ID number, or a phone and name without conflicting numbers."""
+    """Yield groups of duplicate person ids.
+
+    Duplicates share an ID number, or a phone and name without conflicting numbers.
+    """
     by_number = _list_groups_sharing_field("national_id")
     yield from by_number
     numbers = dict(

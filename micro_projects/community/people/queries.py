@@ -75,7 +75,10 @@ def signed_in(
 
 
 def _build_actor(person_id: int, rows: Sequence[Any]) -> Actor | None:
-    """The first column marks each row as the person, a role, a roll entry or the unread count."""
+    """Build an `Actor` from the rows of the sign-in query.
+
+    The first column marks each row as the person, a role, a roll entry or the unread count.
+    """
     name = next((row[2] for row in rows if row[0] == "-"), None)
     if name is None:
         return None

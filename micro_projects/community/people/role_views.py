@@ -260,7 +260,10 @@ def _find_person_id(place: Place, typed: str) -> int:
 @bp.post("/people/<place>/accounts")
 @allow("people.add_account")
 def add_account(place: str) -> ResponseReturnValue:
-    """This is for scripted clients; the interface issues activation slips instead."""
+    """Create an account with a password.
+
+    This is for scripted clients; the interface issues activation slips instead.
+    """
     area = _get_permitted_place(place)
     form = AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)

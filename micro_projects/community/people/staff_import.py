@@ -91,7 +91,10 @@ def read(
     taken: frozenset[str],
     grids: Mapping[int, int] | None = None,
 ) -> tuple[list[RoleLine], list[Fault]]:
-    """Return the valid lines and all faults; `taken` holds logins, `grids` maps grids to communities."""
+    """Validate the rows.
+
+    Return the valid lines and all faults; `taken` holds logins, `grids` maps grids to communities.
+    """
     role_by_label = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
     roles = [name for key, name in ROLES.items() if key not in BY_SEATS]
     areas = list(places)

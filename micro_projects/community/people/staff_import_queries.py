@@ -18,7 +18,10 @@ from micro_projects.kernel.text import is_masked
 
 
 def find_existing_holders(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
-    """Match the exact role, area and term, and people by ID number or phone, else name and any login."""
+    """Return, for each line, who already holds its role.
+
+    Match the exact role, area and term, and people by ID number or phone, else name and any login.
+    """
     term = (RoleHolding.role, RoleHolding.place_id, RoleHolding.from_on, RoleHolding.until_on)
     query = (
         select(Person.id, Person.public_name, Account.login, *term)

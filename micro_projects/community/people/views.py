@@ -67,7 +67,10 @@ def _is_likely_without_password() -> bool:
 @bp.post("/sign-in")
 @allow("people.sign_in")
 def sign_in_post() -> ResponseReturnValue:
-    """The slow password hash runs outside the write lock."""
+    """Check the password, then sign in or ask for a two-step code.
+
+    The slow password hash runs outside the write lock.
+    """
     form = SignIn()
     if not form.validate():
         return _render_sign_in_page(form), 422
@@ -107,7 +110,10 @@ def sign_out() -> ResponseReturnValue:
 @bp.route("/account", methods=["GET", "POST"])
 @allow("people.account")
 def account() -> ResponseReturnValue:
-    """A limited phone is shown only its people and what it can do."""
+    """Show the user's roles and roll entry, and the form to change the password.
+
+    A limited phone is shown only its people and what it can do.
+    """
     if get_phone_limit():
         require(request.method != "POST", current_user.limit.refusal)
         return render_template(

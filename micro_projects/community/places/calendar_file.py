@@ -105,7 +105,10 @@ def to_csv(days: Sequence[Day]) -> str:
 def merge_days(
     days: Sequence[Day], standing: CurrentCalendar, *, whole_years: bool = False, partly: Collection[int] = ()
 ) -> Changes:
-    """With `whole_years`, the imported days replace their years entirely, except those in `partly`."""
+    """Merge imported days into the calendar.
+
+    With `whole_years`, the imported days replace their years entirely, except those in `partly`.
+    """
     imported = {day.on: day for day in days}
     years = _collect_years(days)
     replaced_years = years.difference(partly) if whole_years else set()

@@ -52,7 +52,10 @@ class Calendar:
         return day.year not in self.years or day.year in self.provisional
 
     def provisional_between(self, start: datetime, end: datetime) -> bool:
-        """The period is half-open. Check this wherever a deadline from `add_working_days` is shown."""
+        """Return whether a period touches a year whose holidays are not announced.
+
+        The period is half-open. Check this wherever a deadline from `add_working_days` is shown.
+        """
         last = _local_day(max(start, end - timedelta.resolution), self)
         return _has_provisional_year(_local_day(start, self), last, self)
 

@@ -82,7 +82,10 @@ def complete_year(year: int, standing: CurrentCalendar) -> list[Day]:
 
 
 def _find_new_december_days(year: int, current: CurrentCalendar) -> list[Day]:
-    """The next year's notice may add December days for New Year."""
+    """Return the special days of `year`'s December that the calendar lacks.
+
+    The next year's notice may add December days for New Year.
+    """
     return [
         Day(on, working, name, ANNOUNCED, provisional=False)
         for on, (working, name) in _load_special_days(year).items()

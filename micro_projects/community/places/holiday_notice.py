@@ -45,7 +45,10 @@ _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")
 
 
 def is_notice(text: str) -> bool:
-    """The notice differs from a table by having an item such as 一、元旦：1月1日…"""
+    """Return whether the text is the State Council's holiday notice.
+
+    The notice differs from a table by having an item such as 一、元旦：1月1日…
+    """
     return re.search(rf"{_HEAD}{_DAY}", "".join(text.split())) is not None
 
 
@@ -103,7 +106,10 @@ def _parse_dates(sentence: str, year: int) -> list[date]:
 
 
 def _build_date(groups: tuple[str | None, ...], year: int, month: int) -> date:
-    """`year` and `month` are defaults. The date must fall on the weekday that the notice states."""
+    """Build a date from its parts in a holiday notice.
+
+    `year` and `month` are defaults. The date must fall on the weekday that the notice states.
+    """
     own_year, own_month, day, remark = groups
     try:
         parsed = date(int(own_year or year), int(own_month or month), int(day or 0))

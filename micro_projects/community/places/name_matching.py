@@ -76,7 +76,7 @@ def _list_alternative_names(level: str, name: str) -> set[str]:
 
 
 def match_areas(typed: str, known: Mapping[Key, str]) -> Sequence[Key]:
-    """Use the strictest rule that matches; `known` maps areas to codes."""
+    """Return the areas that `typed` may mean. Use the strictest rule that matches; `known` maps areas to codes."""
     return Names(known).found(typed, ())
 
 

@@ -156,7 +156,10 @@ def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("n
 
 
 def ids_below(path: str) -> Select[int]:
-    """Filtering by this subquery's ids uses an index; filtering by a row's own path does not."""
+    """Select the ids of the areas in or below `path`.
+
+    Filtering by this subquery's ids uses an index; filtering by a row's own path does not.
+    """
     return ids_within([path])
 
 

@@ -21,7 +21,10 @@ def render_ruleset(cycle: Cycle, before: Cycle | None) -> Markup:
 
 @lru_cache(maxsize=64)
 def _render_cached(wording: str, ruleset_json: str, previous: tuple[str, str] | None) -> Markup:
-    """Cached per `wording`; `previous` is the last cycle's (rules JSON, label), for marking changes."""
+    """Render a cycle's rules as HTML.
+
+    Cached per `wording`; `previous` is the last cycle's (rules JSON, label), for marking changes.
+    """
     before = Ruleset.thawed(previous[0].encode()) if previous else None
     parts = display.parts(Ruleset.thawed(ruleset_json.encode()), before=before)
     compared = {"label": previous[1]} if previous else None

@@ -74,7 +74,10 @@ def _check_bounds(ruleset: Ruleset, entry: RuleSpec) -> Iterator[Fault]:
 
 
 def _check_consistency(ruleset: Ruleset, invalid_rules: set[str]) -> Iterator[Fault]:
-    """Budget checks are skipped if they depend on one of the `invalid_rules`."""
+    """Yield errors for rules that contradict each other.
+
+    Budget checks are skipped if they depend on one of the `invalid_rules`.
+    """
     yield from _check_voting_channels(ruleset)
     if not invalid_rules & {"pool", "variation_reserve", "urgent_reserve"}:
         yield from _check_budget(ruleset)

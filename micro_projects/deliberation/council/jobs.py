@@ -116,7 +116,10 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
 
 def destroy_key(due: Due, now: datetime) -> None:
-    """Recheck under the write lock, because a vote being called writes its key before it commits."""
+    """Shred a leftover key file.
+
+    Recheck under the write lock, because a vote being called writes its key before it commits.
+    """
     for file in secret_vote_keys.pairs().left_behind(secret_vote_queries.public_keys()):
         if file.name == due.key:
             atomic_file.shred(file)

@@ -46,7 +46,10 @@ class RollSnapshot:
 
 
 def snapshot_roll(forum: Forum) -> RollSnapshot:
-    """This is slow for a large roll, so call it before taking the write lock."""
+    """Give each resident a code and a stratum for a forum's draw.
+
+    This is slow for a large roll, so call it before taking the write lock.
+    """
     since = change_detection.get_last_audit_id()
     people = queries.population(forum.place_id)
     dimensions = forum.dimensions.split()
@@ -201,7 +204,10 @@ class Lineup:
 
 
 def lineup(forum: Forum) -> Lineup | None:
-    """Return None before the draw. Slow for a large roll, so call it before taking the write lock."""
+    """Load the order, strata and quotas of a forum's draw.
+
+    Return None before the draw. Slow for a large roll, so call it before taking the write lock.
+    """
     if forum.lot_id is None or forum.drawn_at is None:
         return None
     cells = queries.cells(forum.id)

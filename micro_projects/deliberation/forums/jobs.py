@@ -56,7 +56,10 @@ def list_unresponsive_invitees(now: datetime) -> Iterator[Due]:
 
 
 def _preload_lineup(due: Due) -> draw_actions.Lineup | None:
-    """`due` names an unresponsive invitee; return None if their forum has not been drawn."""
+    """Load a forum's draw order, strata and quotas.
+
+    `due` names an unresponsive invitee; return None if their forum has not been drawn.
+    """
     row = db.session.get_one(ForumParticipant, int(due.key))
     return draw_actions.lineup(db.session.get_one(Forum, row.forum_id))
 

@@ -210,7 +210,10 @@ class Invitee(NamedTuple):
 
 
 def list_invitees(forum_id: int) -> list[Invitee]:
-    """Skip names and redaction lookups, so that this is cheap enough for write transactions."""
+    """Return each participant's id, draw code and state.
+
+    Skip names and redaction lookups, so that this is cheap enough for write transactions.
+    """
     return [Invitee(*row) for row in db.session.execute(*_select_invitees(forum_id))]
 
 

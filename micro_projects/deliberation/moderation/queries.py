@@ -131,7 +131,10 @@ def hidden_ids(kind: str) -> Select[int]:
 
 
 def author_if_hidden(kind: str, said_id: Any, *which: ColumnElement[bool]) -> ScalarSelect[int]:
-    """The subquery is NULL unless the post is hidden; `said_id` is the id column of its own table."""
+    """Select the author of a post.
+
+    The subquery is NULL unless the post is hidden; `said_id` is the id column of its own table.
+    """
     picked = select(said_id).where(*which).correlate_except(said_id.class_).limit(1).scalar_subquery()
     hidden_ = hidden_ids(kind).where(ModerationReview.said_id == picked)  # a join would scan the entire kind
     return hidden_.with_only_columns(ModerationReview.author_id).limit(1).scalar_subquery()

@@ -220,7 +220,10 @@ def needs_second_person(review: ModerationReview, now: datetime) -> bool:
 
 
 def hold_post(by: Actor, key: rules.PostKey, now: datetime) -> None:
-    """`by` is the scheduler's actor, since the policy holds the post and no person decides to."""
+    """Keep a new or edited post from the public until it is reviewed.
+
+    `by` is the scheduler's actor, since the policy holds the post and no person decides to.
+    """
     content = review_queries.get_contribution_text(*key)
     permit(by, "conduct.hold", content.place_id, content.path)
     review = review_queries.find_latest_review(*key)
@@ -315,7 +318,7 @@ def _require_no_quotation(review: ModerationReview, reason: str) -> None:
 
 
 def appeal(by: Actor, review: ModerationReview, text: str, now: datetime) -> None:
-    """The author may appeal once; it goes to a later role than the one that decided."""
+    """File an appeal against hiding. The author may appeal once; it goes to a later role than the one that decided."""
     permit(by, "conduct.appeal", review.place_id, review.path)
     require(by.person_id == review.author_id, rules.NOT_AUTHOR)
     require(review.state == "hidden", WRONG_STATE)
@@ -397,7 +400,7 @@ def may_abridge(by: Actor, review: ModerationReview, now: datetime) -> bool:
 
 
 def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime) -> str:
-    """Each viewing is recorded in the audit trail and the public count."""
+    """Return a hidden post's text. Each viewing is recorded in the audit trail and the public count."""
     permit(by, "conduct.read_hidden", review.place_id, review.path)
     require(review.state in rules.MASKING, WRONG_STATE)
     reason = _validate_reason(reason)

@@ -246,7 +246,10 @@ class Hidden(NamedTuple):
 
 
 def next_allowed_time(newest: Sequence[datetime], most: int, now: datetime) -> datetime | None:
-    """Return None if a post is allowed now; `newest` holds earlier posts' times, newest first."""
+    """Return when the hourly limit next allows a post.
+
+    Return None if a post is allowed now; `newest` holds earlier posts' times, newest first.
+    """
     recent = [at for at in newest if at > now - HOUR]
     return recent[most - 1] + HOUR if len(recent) >= most else None
 

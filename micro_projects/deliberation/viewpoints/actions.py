@@ -36,7 +36,10 @@ def open_conversation(
     *,
     proposal: Proposal | None = None,
 ) -> Conversation:
-    """`seeds` are the initial statements. The question and `period` (opens, closes) cannot change."""
+    """Create a viewpoint survey.
+
+    `seeds` are the initial statements. The question and `period` (opens, closes) cannot change.
+    """
     permit(by, "conversation.open", place.id, place.path)
     question = clean_line(question)
     about = clean_paragraphs(about)
@@ -110,7 +113,10 @@ def add_statement(
 def _store_statement(
     conversation: Conversation, number: int, text: str, author: int, seed: bool, now: datetime
 ) -> Statement:
-    """`seed` marks an initial statement. Personal numbers, such as a phone number, are refused."""
+    """Add a statement to a survey.
+
+    `seed` marks an initial statement. Personal numbers, such as a phone number, are refused.
+    """
     pii.require_no_personal_numbers(text)
     row = Statement(
         conversation_id=conversation.id,
@@ -130,7 +136,10 @@ def _store_statement(
 
 
 def answer(by: Actor, conversation: Conversation, number: int, answer: str, now: datetime) -> None:
-    """Answers can change until closing. The audit trail records only that the person took part, once."""
+    """Record an answer to a statement.
+
+    Answers can change until closing. The audit trail records only that the person took part, once.
+    """
     permit(by, "conversation.answer", conversation.place_id, conversation.path)
     entry_id = by.roll_entry(conversation.place_id)
     require(entry_id is not None, rules.NOT_LISTED)

@@ -50,7 +50,10 @@ def keep_groups(
     clusters: dict[int, int | None],
     now: datetime,
 ) -> None:
-    """`clusters` maps roll entry ids to groups; each participant is shown only their own."""
+    """Store the opinion groups of one `version` of the answers.
+
+    `clusters` maps roll entry ids to groups; each participant is shown only their own.
+    """
     permit(by, "conversation.group", conversation.place_id, conversation.path)
     require(conversation.state == "open", rules.NOT_OPEN)
     _store_result(conversation.id, version, found, now)

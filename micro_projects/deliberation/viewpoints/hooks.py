@@ -31,7 +31,10 @@ def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
 
 
 def load_statement_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """The author is returned for moderation; survey pages never show it."""
+    """Return each statement's author, text and location, by id.
+
+    The author is returned for moderation; survey pages never show it.
+    """
     query = (
         select(Statement, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == Statement.conversation_id)

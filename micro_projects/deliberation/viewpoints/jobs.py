@@ -68,7 +68,7 @@ def _compute_versioned_groups(due: Due) -> tuple[int, Result]:
 
 
 def _close_if_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]) -> None:
-    """Retry later if the answers or visible statements have changed since `precomputed`."""
+    """Close the survey. Retry later if the answers or visible statements have changed since `precomputed`."""
     version, result = precomputed
     require_due(version == group_queries.version(int(due.key)))
     require_due(result.numbers == group_queries.numbers(int(due.key)))

@@ -141,7 +141,10 @@ def right_period(opens_at: datetime, closes_at: datetime, now: datetime) -> bool
 
 
 def right_seeds(seeds: Collection[str]) -> bool:
-    """There must be 3 to 20 initial statements, distinct, non-empty and short enough."""
+    """Return whether a survey's initial statements are valid.
+
+    There must be 3 to 20 initial statements, distinct, non-empty and short enough.
+    """
     fits = all(0 < len(seed) <= LONGEST for seed in seeds)
     return SEEDS[0] <= len(seeds) <= SEEDS[1] and fits and len(set(seeds)) == len(seeds)
 
@@ -192,5 +195,8 @@ def missing(participants: int) -> int:
 
 
 def tenths(n: int, of: int) -> int:
-    """Tenths (0 to 10) are too coarse to identify one person. Return 0 if `of` is 0."""
+    """Round `n` out of `of` to tenths.
+
+    Tenths (0 to 10) are too coarse to identify one person. Return 0 if `of` is 0.
+    """
     return (20 * n + of) // (2 * of) if of else 0

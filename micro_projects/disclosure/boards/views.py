@@ -102,7 +102,7 @@ def hints_shown(report_id: int) -> str:
 
 
 def _serialise_pending_report_ids(report_id: int) -> str:
-    """The string is hashed to detect changes."""
+    """Join the ids of a notice's pending damage reports. The string is hashed to detect changes."""
     return str([report.id for report in board_queries.list_pending_reports(report_id)])
 
 

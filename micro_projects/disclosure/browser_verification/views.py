@@ -62,7 +62,7 @@ def _add_cors_and_etag(response: Response) -> Response:
 @bp.get("/check.js")
 @allow("disclosure.read")
 def check_script() -> ResponseReturnValue:
-    """The script is identical to the copy inlined in `check.html`."""
+    """Serve the JavaScript that verifies log entries. The script is identical to the copy inlined in `check.html`."""
     response = Response(assets.script(), mimetype="text/javascript")
     if request.args.get("v") == assets.script_hash():
         response.headers["Cache-Control"] = "public, max-age=31536000, immutable"

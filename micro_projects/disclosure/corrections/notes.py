@@ -23,7 +23,7 @@ _NOTED = N_("%(code)s新增了一条补充说明，请查看。")
 
 @dataclass
 class Note(Correctable):
-    """Notes add up, so that a later pair cannot replace an earlier one."""
+    """A note on a proposal, meeting or project. Notes add up, so that a later pair cannot replace an earlier one."""
 
     kind = "note"
     roles = frozenset({"worker", "officer", "moderator"})

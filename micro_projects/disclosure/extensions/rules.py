@@ -122,7 +122,10 @@ def no_sooner(gate: datetime, before: datetime | None) -> datetime:
 
 
 def _build_period(ends: datetime, calendar: Calendar) -> ExtendedPeriod:
-    """The period includes when its hold is released, with and without a letter box check."""
+    """Return a notice period that ends at `ends`.
+
+    The period includes when its hold is released, with and without a letter box check.
+    """
 
     def get_noon_after(days: int) -> datetime:
         """Return noon on the `days`th working day after the notice period's last day."""

@@ -24,7 +24,10 @@ LASTS = N_(
 
 
 def beat(by: Actor, served: bool, now: datetime) -> None:
-    """Start or end an outage as needed. The probe is local, so external network faults go unseen."""
+    """Record a heartbeat, and whether a page was `served`.
+
+    Start or end an outage as needed. The probe is local, so external network faults go unseen.
+    """
     permit(by, "uptime.beat", 0, "")
     clock = uptime_queries.heartbeat("clock")
     scheduler_was_down = _is_stale(clock, now)

@@ -296,14 +296,17 @@ def _build_nested_block(key: str, value: Mapping[str, Any], context: FactContext
 
 
 def _format_map_key(key: str, map_key: str, context: FactContext) -> str:
-    """`map_key` is a date or code in the dict under `key` in a log entry's facts."""
+    """Return the label of a key. `map_key` is a date or code in the dict under `key` in a log entry's facts."""
     if DATE.fullmatch(map_key):
         return day(datetime.fromisoformat(map_key).date())
     return str(_(disclosure_codes.word(MAPS[key], map_key, context.kind) or map_key))
 
 
 def _format_map_value(key: str, value: Any, context: FactContext) -> FormattedFact:
-    """The dict's own name, `key`, decides whether the value is money or a labelled boolean."""
+    """Format one value of a dict in an entry's facts.
+
+    The dict's own name, `key`, decides whether the value is money or a labelled boolean.
+    """
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
     if key == "balances" and isinstance(value, int):  # double entry makes a source of money negative

@@ -64,7 +64,10 @@ NOWHERE = FactContext()
 
 
 def label(key: str, at: FactContext = NOWHERE) -> str:
-    """Prefer a label specific to the kind or parent key in `at`; an unknown key is shown with spaces."""
+    """Return the translated label of a fact's key.
+
+    Prefer a label specific to the kind or parent key in `at`; an unknown key is shown with spaces.
+    """
     found = disclosure_facts.labels_at.get(at.named, {}).get(key) or disclosure_facts.labels.get(key)
     return str(_(found)) if found else key.replace("_", " ")
 

@@ -28,7 +28,10 @@ Parts = Mapping[str, ContentPart]
 def serialise_entry(
     log: str, entry: LogEntry, parts: Parts, folder: str = "parts", *, unmasked: bool = False
 ) -> bytes:
-    """Binary parts are referenced under `folder`. `unmasked` includes hidden text, for auditors."""
+    """Return a log entry with its manifest and parts as JSON.
+
+    Binary parts are referenced under `folder`. `unmasked` includes hidden text, for auditors.
+    """
     signed: dict[str, Any] = {}
     masked: dict[str, Any] = {}
     for line in manifest(entry):

@@ -171,7 +171,7 @@ def role_ended(holding: RoleHolding, now: datetime) -> None:
 
 
 def _publish_role_change(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
-    """The roles of resident supervisors and contractors are not published."""
+    """Publish the start or end of a role, unless it is that of a resident supervisor or contractor."""
     if holding.role in UNNAMED or not has_log():
         return
     place = db.session.get_one(Place, holding.place_id)

@@ -115,7 +115,10 @@ def extended(notice: Notice, reason: str, now: datetime) -> None:
 def notify_of_end_time(
     people: set[int], objectors: set[int], msgid: str, notice: Notice, now: datetime
 ) -> None:
-    """The notification is private for anyone who receives it only as a confidential objector."""
+    """Tell `people` and `objectors` when a notice ends.
+
+    The notification is private for anyone who receives it only as a confidential objector.
+    """
     facts = {"notice": notice.code, "ends": notice.ends_at}
     shielded = (
         (objectors & objection_queries.objectors(notice.id, shielded=True)) - people if objectors else set()

@@ -195,7 +195,10 @@ def is_release_pending() -> ColumnElement[bool]:
 
 
 def select_full_notice_times(kind: str, subject_id: object) -> Select[datetime]:
-    """Supplements are excluded, as in the trigger condition in `models.build_not_released_sql`."""
+    """Select when a subject's notices of `kind` were posted.
+
+    Supplements are excluded, as in the trigger condition in `models.build_not_released_sql`.
+    """
     return (
         select(Notice.posted_at)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)

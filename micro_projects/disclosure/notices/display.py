@@ -65,7 +65,10 @@ OF_A_YEAR = ("C1", "D1", "D2", "D3")
 
 @dataclass(frozen=True, slots=True)
 class NoticeStatus:
-    """`word` is `running`, `held` (objection), `waiting`, `open` (released) or `none` (no period)."""
+    """A notice's status for display.
+
+    `word` is `running`, `held` (objection), `waiting`, `open` (released) or `none` (no period).
+    """
 
     word: str
     gate_at: datetime | None

@@ -195,7 +195,10 @@ class NoticeListRow(NamedTuple):
 def listed(
     path: str, now: datetime, after: tuple[int, int] | None, limit: int, *, batch: str = "", kind: str = ""
 ) -> Sequence[NoticeListRow]:
-    """Running notices come first, then the newest; `after` is a (rank, id) cursor, `batch` a slug."""
+    """Return a page of the notices in and below an area.
+
+    Running notices come first, then the newest; `after` is a (rank, id) cursor, `batch` a slug.
+    """
     query, params = _select_notice_list(path, now, *(after or (-1, 0)), limit)
     if batch:
         query = query.where(
@@ -286,7 +289,10 @@ def _select_entry_page(log_code: str, index: int) -> Executable:
 
 
 def with_nodes[Made](log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
-    """A dry run of the Merkle function `work` finds its nodes, so that one query can fetch them."""
+    """Run `work` on a log's stored nodes.
+
+    A dry run of the Merkle function `work` finds its nodes, so that one query can fetch them.
+    """
     wanted: list[tuple[int, int]] = []
 
     def record_needed_node(level: int, index: int) -> bytes:

@@ -296,7 +296,10 @@ def _is_extension_pending(notice: Notice, received_at: datetime, now: datetime) 
 
 
 def _require_objector_or_helper(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:
-    """Return the objector's id if a worker acts for an offline objector, or None for the objector."""
+    """Require the objector, or a worker who acts for them.
+
+    Return the objector's id if a worker acts for an offline objector, or None for the objector.
+    """
     permit(by, act, notice.place_id, notice.path)
     if by.id == objection.person_id:
         return None

@@ -194,7 +194,10 @@ def effective_release_time() -> ColumnElement[datetime | None]:
 
 
 def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
-    """Posting this notice as a correction does not count: whoever corrected it is its author."""
+    """Return the SQL condition that an audit entry only follows from upholding an objection.
+
+    Posting this notice as a correction does not count: whoever corrected it is its author.
+    """
     upheld = get_alias(AuditEntry, "upheld")
     posted = select(Notice.posted_at).where(Notice.id == notice_id).correlate(NoticeSubject).scalar_subquery()
     return (

@@ -83,7 +83,7 @@ def decide(
 
 
 def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) -> None:
-    """Each objection gets its own log entry and decision deadline."""
+    """Acknowledge several objections. Each objection gets its own log entry and decision deadline."""
     require(chosen, rules.NONE_CHOSEN)
     for _, group in groupby(chosen, lambda objection: objection.notice_id):
         objections = list(group)

@@ -41,7 +41,7 @@ class _CacheKey(NamedTuple):
 
 
 def file(place: Place, year: Slug, name: str) -> File:
-    """This takes one query if the file is cached, otherwise five."""
+    """Return a cycle's data file by name. This takes one query if the file is cached, otherwise five."""
     return require_found(
         _generate_file(_build_cache_key(place, queries.state(place, year)), _UnkeyedPlace(place), name),
         NO_FILE,
@@ -101,7 +101,10 @@ FEEDS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 def feed(place: Place, name: str) -> File:
-    """If nothing was published in the area, a calendar is empty and the Atom feed is a 404."""
+    """Return an area's feed or calendar by file name.
+
+    If nothing was published in the area, a calendar is empty and the Atom feed is a 404.
+    """
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
     return _generate_feed(key, _UnkeyedPlace(place), name)

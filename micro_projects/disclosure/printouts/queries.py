@@ -90,7 +90,7 @@ def _select_current_log_id() -> ColumnElement[int]:
 
 
 def newest_head(log_id: int, index: int) -> SignedHead:
-    """The checkpoint must cover `index` unless the log has ended."""
+    """Return the log's newest checkpoint. The checkpoint must cover `index` unless the log has ended."""
     return _find_covering_checkpoint(log_id, index, newest=True)
 
 

@@ -152,7 +152,10 @@ def _store_requests(
 
 
 def build_redaction_part(row: Redaction, name: str) -> RedactionPart:
-    """The row is unsaved and holds no copy of the content yet."""
+    """Return the row that says a redaction covers the part `name`.
+
+    The row is unsaved and holds no copy of the content yet.
+    """
     return RedactionPart(
         redaction_id=row.id,
         name=name,
@@ -256,7 +259,10 @@ def decline(by: Actor, row: Redaction, now: datetime) -> None:
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
-    """The appeal also covers the redactions confirmed with this one."""
+    """Record and publish an appeal against a redaction.
+
+    The appeal also covers the redactions confirmed with this one.
+    """
     permit(by, "redaction.appeal", row.place_id, row.path)
     in_time = row.state == "hidden" and row.appeal_until is not None and now < row.appeal_until
     if not in_time and row.state == "hidden" and (since := row.confirmed_at):

@@ -123,7 +123,10 @@ def _should_replay_reversal(record: Line) -> bool:
 
 
 def was_destroyed(home: Path, row: Redaction) -> bool:
-    """If `withheld.jsonl` records the destruction, a restore opens no new appeal period."""
+    """Return whether a redaction's content was destroyed.
+
+    If `withheld.jsonl` records the destruction, a restore opens no new appeal period.
+    """
     return (row.code, row.requested_at, "destroyed") in _load_recorded_keys(home)
 
 

@@ -65,7 +65,10 @@ def record_externally(due: Due, now: datetime) -> None:
 
 
 def find_lost_in_restore(now: datetime) -> Iterator[Due]:
-    """Restorations are backdated so that they run before any destruction."""
+    """Yield the redactions and restorations that a restored database lacks.
+
+    Restorations are backdated so that they run before any destruction.
+    """
     for line in external_record.list_lost_in_restore(_get_record_folder()):
         if line["state"] == "restored":
             yield Due(f"{line['code']}:restored", datetime.fromisoformat(line["requested_at"]))

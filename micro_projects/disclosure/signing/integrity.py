@@ -117,7 +117,10 @@ def _awaits_first_start(head: queries.LogStatus, since: datetime) -> bool:
 
 
 def _check_key_folder(head: queries.LogStatus, folder: Path) -> Iterator[Finding]:
-    """The directory must be private, hold an active key, and agree with the database's checkpoints."""
+    """Yield findings about the signer's keys.
+
+    The directory must be private, hold an active key, and agree with the database's checkpoints.
+    """
     if line := keys.exposed(folder):
         yield Finding(SIGNED, line)
     codes = {log.code for log in _list_logs()}

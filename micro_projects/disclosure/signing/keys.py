@@ -60,7 +60,10 @@ def lock_folder(folder: Path) -> Iterator[None]:
 
 
 def is_taken(folder: Path) -> bool:
-    """Never create the lock file here: one owned by another account would lock the signer out."""
+    """Return whether a process holds the key directory's lock.
+
+    Never create the lock file here: one owned by another account would lock the signer out.
+    """
     try:
         with (folder / _LOCK).open("rb") as lock_file:
             fcntl.flock(lock_file, fcntl.LOCK_SH | fcntl.LOCK_NB)

@@ -153,7 +153,10 @@ def _notify_of_change(
 def cancel_activity(
     by: Actor, activity: Activity, reason: str, now: datetime, *, as_series: bool = False
 ) -> None:
-    """`as_series` cancels its later weeks too. Their lists are kept, in case they are put back."""
+    """Cancel an activity that was not held.
+
+    `as_series` cancels its later weeks too. Their lists are kept, in case they are put back.
+    """
     project = activity.project
     require_organiser(by, project)
     require(activity.cancelled_at is None, rules.CANCELLED)

@@ -75,7 +75,10 @@ def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
 def suspension(
     project_id: int, contractor_id: int, ground: str, known_at: datetime | None = None
 ) -> Suspension | None:
-    """A voided suspension counts only if voided at or after `known_at`, when the fact was known."""
+    """Return the suspension for this project, contractor and ground, or None.
+
+    A voided suspension counts only if voided at or after `known_at`, when the fact was known.
+    """
     not_void = Suspension.state != inline_literal("void")
     query = select(Suspension).where(
         Suspension.project_id == project_id,
@@ -156,7 +159,10 @@ def open_change(contractor_id: int) -> RepresentativeChange | None:
 
 
 def office_for(by: Actor, firm: Contractor) -> Holding | None:
-    """The officer's area must contain one of the contractor's projects, unless it has none."""
+    """Return the role under which `by` may change the contractor's representative, or None.
+
+    The officer's area must contain one of the contractor's projects, unless it has none.
+    """
     paths = [project.path for project in works_in(firm.id)]
     offices = (holding for holding in by.holdings if holding.role == "officer")
     return next(

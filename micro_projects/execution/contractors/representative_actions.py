@@ -71,7 +71,10 @@ NOBODY_NAMED = Refusal("no_speaker_named", N_("本次更换已办结或退回。
 
 
 def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> RepresentativeChange:
-    """The current representative is notified. Nothing changes until finance confirms."""
+    """Propose a contractor's new representative.
+
+    The current representative is notified. Nothing changes until finance confirms.
+    """
     require("officer" in by.roles and firm.kind not in PAYEE_KINDS, NOT_ALLOWED)
     office = require_found(queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
@@ -118,7 +121,10 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
 
 
 def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
-    """The bank account is unchanged; changing it still needs the usual call-back check."""
+    """Confirm and publish a change of representative.
+
+    The bank account is unchanged; changing it still needs the usual call-back check.
+    """
     change = _require_pending_change(firm, change_id)
     permit(by, "project.confirm_speaker", change.place_id, change.path)
     second_person.require_independent(by, [change.proposed_by], now, refusals.OWN_WORK)
@@ -173,7 +179,10 @@ def _require_pending_change(contractor: Contractor, change_id: int) -> Represent
 
 
 def _require_eligible_representative(by: Actor, contractor: Contractor, new_id: int, now: datetime) -> None:
-    """This is checked at both proposal and confirmation, which may be days apart."""
+    """Raise `Refused` if `by` has a conflict of interest or the representative is ineligible.
+
+    This is checked at both proposal and confirmation, which may be days apart.
+    """
     require(by.id != new_id and not conflict_queries.is_tied(by.id, contractor.id, now), NOT_APART)
     candidate = people_queries.actor(new_id, now)
     require(candidate is not None and "contractor" in candidate.roles, NOT_A_CONTRACTOR)

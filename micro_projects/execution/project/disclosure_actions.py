@@ -37,7 +37,10 @@ def post(
     now: datetime,
     corrects: Notice | None = None,
 ) -> Notice:
-    """The new notice supersedes `corrects`, and includes the decision on the upheld objection."""
+    """Post a public notice about a project.
+
+    The new notice supersedes `corrects`, and includes the decision on the upheld objection.
+    """
     answer = upheld_answer(corrects.id, project.id) if corrects else None
     return notice_actions.post_notice(
         by,

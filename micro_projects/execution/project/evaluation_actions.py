@@ -25,7 +25,10 @@ def begin_evaluation(project: Project, number: int, by: Actor, now: datetime) ->
 
 
 def finish_evaluation(project: Project, number: int, good: bool, by: Actor, now: datetime) -> None:
-    """The first evaluation closes the project, with reservations unless `good`."""
+    """Complete the task for a residents' evaluation.
+
+    The first evaluation closes the project, with reservations unless `good`.
+    """
     task_actions.complete_task(project, "evaluate", now, number)
     if project.state == "evaluating":
         apply_transition(project, MACHINE, "close" if good else "close_with_reservations", by=by, at=now)

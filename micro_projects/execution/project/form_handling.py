@@ -43,7 +43,10 @@ _DESPITE_LEADS = ("projects.accept",)
 
 
 def require_project_permission(project: Project, name: str) -> None:
-    """Contractor and supervisor pages also require being this project's contractor or supervisor."""
+    """Raise `Refused` unless the user has permission `name` in this project.
+
+    Contractor and supervisor pages also require being this project's contractor or supervisor.
+    """
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     require_step_exists(name, project)
     act = name.removeprefix("project.")

@@ -210,7 +210,10 @@ def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
 
 
 def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Project, Termination]]:
-    """A termination is ready once the contractor has responded or run out of time, or if there is none."""
+    """Return the proposed terminations that are ready for the council's vote.
+
+    A termination is ready once the contractor has responded or run out of time, or if there is none.
+    """
     return [(row[0], row[1]) for row in db.session.execute(*_select_terminations_for_council(place_id, now))]
 
 

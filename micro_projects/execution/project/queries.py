@@ -237,7 +237,10 @@ def open_payments(project_id: int) -> int:
 
 
 def select_milestone_value() -> ColumnElement[Money]:
-    """Use the planned payment or, in a small purchase, the latest claim, both without variations."""
+    """Return a milestone's value in SQL.
+
+    Use the planned payment or, in a small purchase, the latest claim, both without variations.
+    """
     covered = (
         select(func.coalesce(func.sum(Variation.amount), literal_column("0")))
         .where(Variation.contract_id == PaymentRequest.contract_id, Variation.state == "effective")

@@ -47,7 +47,10 @@ def store_day(project: Project, record: Milestone | CheckItem, done_at: datetime
 def confirm_day(
     by: Actor, project: Project, record: Milestone | CheckItem, day: date | None, now: datetime
 ) -> None:
-    """Call this together with the inspection, which refuses whoever entered the work."""
+    """Confirm an earlier day as a supervisor, or replace it with a later one.
+
+    Call this together with the inspection, which refuses whoever entered the work.
+    """
     if project.purchase or record.done_at is None or record.state not in ("delivered", "answered"):
         return
     parties.require_supervisor(by, project)

@@ -60,7 +60,10 @@ def end_of(day: date) -> datetime:
 
 
 def get_report_deadline(project: Project, day: date, what: str) -> datetime:
-    """A service runs until its last day, so it can only be reported and checked afterwards."""
+    """Return when work that is due on `day` must be reported.
+
+    A service runs until its last day, so it can only be reported and checked afterwards.
+    """
     if project.paperwork != "service" or project.cycle_id is None:
         return end_of(day)
     ruleset = cycle_queries.by_id(project.cycle_id).pack
@@ -238,7 +241,10 @@ def pause(project: Project) -> None:
 
 
 def postpone(project: Project, days: int, now: datetime, milestone_id: int | None = None) -> None:
-    """`days` may be negative. All unverified milestones move, or only `milestone_id` if it is given."""
+    """Move the contract's end, its milestones and their tasks by `days`.
+
+    `days` may be negative. All unverified milestones move, or only `milestone_id` if it is given.
+    """
     contract = queries.contract(project.id)
     if contract is None:
         return

@@ -60,7 +60,10 @@ def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
 
 
 def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) -> bytes:
-    """Stream leaf hashes in O(log n) memory; `after` gives the `peaks` of a tree to append them to."""
+    """Return the Merkle root.
+
+    Stream leaf hashes in O(log n) memory; `after` gives the `peaks` of a tree to append them to.
+    """
     edge = list(after)
     for leaf in leaves:
         level = 0
@@ -73,7 +76,7 @@ def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) ->
 
 
 def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
-    """Follow RFC 9162 §2.1.3.1, with the nearest sibling first."""
+    """Return the proof that leaf `index` is in the tree. Follow RFC 9162 §2.1.3.1, with the nearest sibling first."""
     if not 0 <= index < size:
         raise ValueError(f"entry {index} is not in a tree of {size}")
     path: list[bytes] = []
@@ -91,7 +94,10 @@ def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
 
 
 def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
-    """Follow RFC 9162 §2.1.4.1; the proof is empty if `old` is 0 or equals `new`."""
+    """Return the proof that the tree of size `new` extends that of size `old`.
+
+    Follow RFC 9162 §2.1.4.1; the proof is empty if `old` is 0 or equals `new`.
+    """
     if not 0 <= old <= new:
         raise ValueError(f"no tree of {new} extends one of {old}")
     if old in (0, new):
@@ -113,7 +119,7 @@ def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
 
 
 def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes], root_hash: bytes) -> bool:
-    """Follow RFC 9162 §2.1.3.2; `leaf` is the leaf's hash."""
+    """Return whether `proof` shows `leaf` at `index`. Follow RFC 9162 §2.1.3.2; `leaf` is the leaf's hash."""
     if not 0 <= index < size or not _are_hashes(leaf, root_hash, *proof):
         return False
     node = index
@@ -135,7 +141,10 @@ def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes],
 
 
 def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, proof: Sequence[bytes]) -> bool:
-    """Follow RFC 9162 §2.1.4.2. Every tree extends the empty one, whose root must be `EMPTY_ROOT`."""
+    """Return whether `proof` shows that the new tree extends the old.
+
+    Follow RFC 9162 §2.1.4.2. Every tree extends the empty one, whose root must be `EMPTY_ROOT`.
+    """
     if not 0 <= old <= new or not _are_hashes(old_root, new_root, *proof):
         return False
     if old == new:

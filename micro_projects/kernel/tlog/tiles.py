@@ -136,7 +136,7 @@ def hashes(data: bytes) -> Sequence[bytes]:
 
 
 def _iter_level_tiles(level: int, item_count: int) -> Iterator[Tile]:
-    """Each tile has 256 items, and the last may be partial."""
+    """Yield the tiles of one level. Each tile has 256 items, and the last may be partial."""
     full, rest = divmod(item_count, WIDTH)
     yield from (Tile(level, index) for index in range(full))
     if rest:

@@ -52,7 +52,10 @@ class MatchableLine(Protocol):
 
 
 def find_best_match[L: MatchableLine](text: str, lines: Iterable[L]) -> L | None:
-    """The longest match wins, be it a verbatim keyword or most of a name; a tie gives None."""
+    """Return the list's line that best matches `text`.
+
+    The longest match wins, be it a verbatim keyword or most of a name; a tie gives None.
+    """
     text = " ".join(list_numeral_spellings(to_simplified(text)))
     scores = [(_score_match(text, line), line) for line in lines]
     best = max((score for score, _ in scores), default=0.0)

@@ -136,7 +136,10 @@ def _count_completions(history: Sequence[NeedTurn]) -> int:
 
 
 def _find_visible_proposal(row: Need, *, can_see_draft: bool) -> Proposal | None:
-    """A draft is returned only if `can_see_draft`, meaning the viewer is that resident or a worker."""
+    """Return the proposal made from a resident's need, or None.
+
+    A draft is returned only if `can_see_draft`, meaning the viewer is that resident or a worker.
+    """
     proposal = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
     return proposal if proposal is not None and (can_see_draft or proposal.number is not None) else None
 

@@ -60,7 +60,10 @@ def _select_represented_partners(person_id: int, place_id: int) -> Select[Partne
 
 
 def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
-    """Order the person's partners: the matched offer, then the same category, then the oldest."""
+    """Return the partners for whom the person could claim the need.
+
+    Order the person's partners: the matched offer, then the same category, then the oldest.
+    """
     offering = get_alias(Partner, "offering")
     matched = exists().where(
         PartnerOffer.id == need.offer_id,

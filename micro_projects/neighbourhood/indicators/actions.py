@@ -28,7 +28,10 @@ def keep_turnout(by: Actor, round_: Round, counted: Counted, now: datetime) -> N
 
 
 def _build_turnout_rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:
-    """`part` is `all`, `grid` or `age`; `voted` is None in cells suppressed for privacy."""
+    """Return a round's turnout in one breakdown.
+
+    `part` is `all`, `grid` or `age`; `voted` is None in cells suppressed for privacy.
+    """
     hidden = rules.find_suppressed_keys(cells) if part != "all" else ()
     return [
         TurnoutCell(

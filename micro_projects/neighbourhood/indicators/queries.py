@@ -62,13 +62,19 @@ def of_years(*conditions: ColumnElement[bool]) -> Sequence[YearFigures]:
 
 
 def of_year(year: int, also_before: str = "") -> Sequence[YearFigures]:
-    """Also return the previous year's indicators for the community coded `also_before`."""
+    """Return all communities' indicators for `year`.
+
+    Also return the previous year's indicators for the community coded `also_before`.
+    """
     return _build_year_figures(db.session.execute(*_select_year_indicators(also_before, year=year)).all())
 
 
 @built_once
 def _select_year_indicators(code: str, *, year: int) -> Executable:
-    """Add the year before for `code`. Only adjacent years are bound, as each adds a dozen parameters."""
+    """Select all communities' indicators for `year`.
+
+    Add the year before for `code`. Only adjacent years are bound, as each adds a dozen parameters.
+    """
     nearby_years = range(year - 1, year + 2) if year in YEARS else YEARS
     return _select_indicators(
         nearby_years, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code))

@@ -21,7 +21,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = False) -> None:
-    """A message extends the deadline. With `sitting`, the mediator announces a meeting."""
+    """Add a participant's message to the mediation.
+
+    A message extends the deadline. With `sitting`, the mediator announces a meeting.
+    """
     permit(by, "mediation.speak", 0, "")
     require(case.mediation.state == "talking", rules.NOT_NOW)
     require(not sitting or case.mine.part == "mediator", rules.NOT_NOW)

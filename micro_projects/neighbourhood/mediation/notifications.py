@@ -19,7 +19,7 @@ URL = "/private"
 
 
 def tell(people: Iterable[int | None], now: datetime, msgid: str = WAITS) -> None:
-    """The notification says that a mediation or legal question has an update, without any details."""
+    """Notify `people`. The notification says that a mediation or legal question has an update, without any details."""
     inbox.send_urgent_throttled(people, build_message(msgid), URL, now)
 
 

@@ -50,7 +50,7 @@ class Case(NamedTuple):
 
 
 def case(by: Actor, token: str) -> Case:
-    """Anyone but a party or the accepted mediator gets a 404."""
+    """Return the mediation with this token. Anyone but a party or the accepted mediator gets a 404."""
     mediation = require_found(
         db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE
     )
@@ -147,7 +147,10 @@ def list_own_cases(person_id: int, before: int = 0) -> paging.Page[tuple[Mediati
 def _list_participations(
     person_id: int, before: int = 0, limit: int | None = None
 ) -> list[tuple[Mediation, MediationPart]]:
-    """Leave out erased cases, and those where they are a rejected or merely proposed mediator."""
+    """Return a person's (mediation, participant) pairs, newest first.
+
+    Leave out erased cases, and those where they are a rejected or merely proposed mediator.
+    """
     query = (
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -253,7 +256,7 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
 
 
 def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
-    """Anyone but the asker or the question's counsel gets a 404."""
+    """Return a legal question and its community. Anyone but the asker or the question's counsel gets a 404."""
     query = select(LegalQuestion, Place).join(Place, Place.id == LegalQuestion.place_id)
     row = require_found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
     legal_question = row[0]

@@ -188,7 +188,10 @@ def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
 
 
 def accepted(acts: Sequence[str]) -> bool:
-    """Both parties must accept, unless the applicant called one in and the other never joined online."""
+    """Return whether the latest proposed mediator was accepted.
+
+    Both parties must accept, unless the applicant called one in and the other never joined online.
+    """
     if "intake" in acts and "join" not in acts:
         return True
     answers = [act for act in acts if act in ("propose", "accept")]

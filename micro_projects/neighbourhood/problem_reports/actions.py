@@ -50,7 +50,7 @@ def report(
     stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
 ) -> ServiceRequest:
-    """`duty` is a duty list code, `rules.DANGER`, or empty to match by text."""
+    """Create and dispatch a service request. `duty` is a duty list code, `rules.DANGER`, or empty to match by text."""
     permit(by, "matter.report", place.id, place.path)
     text = clean_public_text(text)
     position, grid = _resolve_location(place, spot)

@@ -32,7 +32,10 @@ from micro_projects.web.optimistic_lock import Values, record_values
 
 
 def is_asked_to_assist(who: Actor, matter: ServiceRequest, turns: Sequence[ServiceRequestEvent]) -> bool:
-    """The request to assist must be open, and the actor not recused."""
+    """Return whether the actor is asked to assist with this request.
+
+    The request to assist must be open, and the actor not recused.
+    """
     is_invited = matter.state == "dispatched" and any(
         answers_as(who, office, matter) for office in list_pending_assistance(turns)
     )
@@ -98,7 +101,10 @@ def _build_urgent_forms(matter: ServiceRequest, who: Actor, has_reserve: bool) -
 
 
 def _can_propose(actor: Actor, service_request: ServiceRequest) -> bool:
-    """A resident on the roll may propose it, as may a worker who knows the reporter."""
+    """Return whether the actor may make the request a proposal.
+
+    A resident on the roll may propose it, as may a worker who knows the reporter.
+    """
     if not may(actor, "matter.propose", service_request.place_id, service_request.path):
         return False
     return actor.roll_entry(service_request.place_id) is not None or page_queries.knows_reporter(

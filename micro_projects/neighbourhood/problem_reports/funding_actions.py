@@ -36,7 +36,10 @@ from micro_projects.web.access import permit
 
 
 def mark_needs_funding(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> None:
-    """Any resident on the roll can then make the request a proposal within four weeks."""
+    """Mark a request as needing money.
+
+    Any resident on the roll can then make the request a proposal within four weeks.
+    """
     permit(by, "matter.price", matter.place_id, matter.path)
     require(handles(by, matter), service_request_rules.NOT_YOURS)
     require(matter.kind != "defect", rules.FIRM_PAYS)

@@ -42,7 +42,10 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 
 
 def page(matter: ServiceRequest, who: Actor) -> str:
-    """Only the handler sees the report's text on this offline page, and never hidden text."""
+    """Render the page for answering a request offline.
+
+    Only the handler sees the report's text on this offline page, and never hidden text.
+    """
     is_handler = matter.state == "dispatched" and handles(who, matter)
     history = queries.load_history(matter)
     reports = [entry for entry in history if is_handler and entry.act in ("report", "deny") and entry.text]

@@ -132,7 +132,10 @@ def order(
     repaired_on: date | None = None,
     early_reason: str = "",
 ) -> Proposal:
-    """The proposal's author stands for the community, so that nobody is recused from carrying it out."""
+    """Order an urgent project for a request, and return its proposal.
+
+    The proposal's author stands for the community, so that nobody is recused from carrying it out.
+    """
     permit(by, "proposal.urge", matter.place_id, matter.path)
     cycle = _find_paying_cycle(matter, now)
     add_history_entry(matter, "price", by, now, clean_public_text(why), office="officer")

@@ -29,7 +29,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime) -> None:
-    """Publish, escalate and notify. All the requests must share a role, duty, area and deadline."""
+    """Mark requests as overdue.
+
+    Publish, escalate and notify. All the requests must share a role, duty, area and deadline.
+    """
     require(matters, rules.NOT_DUE)
     first = matters[0]
     place = place_queries.by_id(first.place_id)  # keeps it in the session for the log entries below

@@ -189,7 +189,10 @@ def add_history_entry(
     office: str = "",
     day: date | None = None,
 ) -> ServiceRequestEvent:
-    """Call this before the transition, as triggers check the history; `office` is an assisting role."""
+    """Add an entry to a request's history.
+
+    Call this before the transition, as triggers check the history; `office` is an assisting role.
+    """
     entry = build_history_entry(
         matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office, day=day
     )

@@ -24,6 +24,7 @@ from micro_projects.web.forms import Form, RealDayField, ValidationError, at_mos
 
 
 def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
+    """Put a blank option first, so that nothing is preselected for an irreversible step."""
     return [SelectChoice("", _l("请选择")), *(SelectChoice(value, name) for value, name in named)]
 
 
@@ -101,7 +102,7 @@ class Reason(Form):
 
 
 class Reply(Form):
-    """Ask whether the problem is solved; between the two questions, only offer reopening."""
+    """The reporter's reply. Ask whether the problem is solved; between the two questions, only offer reopening."""
 
     solved = RadioField(
         _l("问题是否已解决？"),

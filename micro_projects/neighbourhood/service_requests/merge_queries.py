@@ -36,7 +36,10 @@ def is_like(matter: ServiceRequest, other: ServiceRequest) -> bool:
 
 
 def _preserves_deadline(service_request: ServiceRequest) -> ColumnElement[bool]:
-    """A merge must neither extend the request's deadline nor take a defect from its contractor."""
+    """Return the SQL condition that a request may be merged into another.
+
+    A merge must neither extend the request's deadline nor take a defect from its contractor.
+    """
     in_time = ServiceRequest.due_at <= service_request.due_at if service_request.due_at else false()
     if service_request.office == "contractor":
         return and_(ServiceRequest.office == "contractor", ServiceRequest.state == "dispatched", in_time)

@@ -174,7 +174,10 @@ def _select_counter_requests(person_id: int, place_id: int, worker_id: int) -> S
 def _list_request_rows(
     condition: ColumnElement[bool], status_filter: str, before: int, limit: int, include_private: bool = False
 ) -> Sequence[RequestRow]:
-    """Non-public report text is blanked unless `include_private`."""
+    """Return a page of the requests that match `condition`.
+
+    Non-public report text is blanked unless `include_private`.
+    """
     is_report = and_(ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "report")
     query = (
         select(ServiceRequest, ServiceRequestEvent)

@@ -93,7 +93,10 @@ def get_complaint_text(matter: ServiceRequest) -> str:
 
 
 def load_complaint_texts(ids: Sequence[int]) -> dict[int, str]:
-    """Held and hidden text is included, since whoever it names is still recused."""
+    """Return the reporters' text of each request, by id.
+
+    Held and hidden text is included, since whoever it names is still recused.
+    """
     written = select_original(ServiceRequestEvent.text, cast(ServiceRequestEvent.id, String))
     query = (
         select(ServiceRequest.id, ServiceRequest.joined_id, written)
@@ -253,7 +256,10 @@ TOGETHER = ("line_id", "grid_id", "office", "topic", "due_at")
 
 
 def get_escalation_key(matter: ServiceRequest) -> tuple[Any, ...]:
-    """Only neighbourhood problems escalate together; other kinds need their handlers found singly."""
+    """Return the key that groups overdue requests.
+
+    Only neighbourhood problems escalate together; other kinds need their handlers found singly.
+    """
     if matter.kind != "trouble":
         return (matter.id,)
     return (0, matter.place_id, *(getattr(matter, name) for name in TOGETHER))

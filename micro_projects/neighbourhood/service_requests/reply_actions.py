@@ -108,7 +108,10 @@ def _require_reporter(by: Actor, service_request: ServiceRequest, helper: Actor 
 def _transition_request(
     by: Actor, helper: Actor | None, service_request: ServiceRequest, act: str, now: datetime
 ) -> None:
-    """If there is a `helper`, the transition is attributed to them on the reporter's behalf."""
+    """Apply the transition `act` to a request.
+
+    If there is a `helper`, the transition is attributed to them on the reporter's behalf.
+    """
     apply_transition(
         service_request, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None
     )

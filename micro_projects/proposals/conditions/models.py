@@ -40,7 +40,10 @@ class RiskAssessment(Base):
 
 
 def _redact_risk_column(text: Any, assessment_id: Any) -> ColumnElement[str]:
-    """Redactions apply across the proposal's assessments, since confirmations copy text."""
+    """Return the redacted form of a risk assessment's column.
+
+    Redactions apply across the proposal's assessments, since confirmations copy text.
+    """
     proposal_id = redacted_columns.select_by_id(RiskAssessment.proposal_id, assessment_id)
     return redacted_columns.redact_column(text, "proposal", proposal_id, "risk.assessed", "said")
 

@@ -66,7 +66,10 @@ def _list_awaiting_ballot() -> list[_AwaitingBallot]:
 
 
 def find_due_reminders(now: datetime) -> Iterator[Due]:
-    """Authors are reminded of missing signed documents; of two missed days, only the later counts."""
+    """Yield the reminders that are due.
+
+    Authors are reminded of missing signed documents; of two missed days, only the later counts.
+    """
     waiting = _list_awaiting_ballot()
     done_keys = queries.done_keys(JOB_NAME) if waiting else set()
     working_days = calendar()

@@ -16,7 +16,7 @@ from micro_projects.proposals.locations.models import ProposalPoint
 
 
 class Point(NamedTuple):
-    """`lon` and `lat` are None if only the grid is known; `grid` may be empty."""
+    """A proposal's position on the map. `lon` and `lat` are None if only the grid is known; `grid` may be empty."""
 
     code: str
     map_id: int

@@ -27,7 +27,10 @@ PASSED_OVER = N_(
 
 
 def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -> None:
-    """A proposal that the batch's cost cap or per-resident limit excludes stays in the pool."""
+    """Move a pooled proposal into a batch.
+
+    A proposal that the batch's cost cap or per-resident limit excludes stays in the pool.
+    """
     permit(by, "proposal.admit", proposal.place_id, proposal.path)
     MACHINE.target(proposal.state, "admit")
     author = [proposal.author_id]

@@ -409,7 +409,10 @@ def _filter_still_deferred(proposals: Sequence[Proposal]) -> list[Proposal]:
 
 
 def _demand_new_versions(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
-    """One already on the ballot cannot comply with the demand, and is disqualified."""
+    """Record that these proposals need a new text, and tell their authors.
+
+    One already on the ballot cannot comply with the demand, and is disqualified.
+    """
     at = bulk.encode_instant(now)
     owing = _filter_by_state(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(proposal.id, notice.id, notice.kind, proposal.version, at) for proposal in owing]

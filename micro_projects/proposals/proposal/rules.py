@@ -262,7 +262,10 @@ def unfinished(
     result: bool = False,
     void: bool = False,
 ) -> bool:
-    """After voting, those that never reached the ballot do not count: they lapse with the cycle (C3)."""
+    """Return whether proposals in these states keep their cycle from ending.
+
+    After voting, those that never reached the ballot do not count: they lapse with the cycle (C3).
+    """
     present_states = set(states)
     if not disclosed or not appeals_closed or appeal_open or present_states & set(UNFINISHED):
         return True

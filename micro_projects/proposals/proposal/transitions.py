@@ -98,7 +98,10 @@ def transition_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: da
 def transition_each(
     proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any
 ) -> None:
-    """The proposals may be in different states; their log entries and notifications are batched."""
+    """Apply the transition `act` to several proposals.
+
+    The proposals may be in different states; their log entries and notifications are batched.
+    """
     if not proposals:
         return
     by_state: dict[str, list[Proposal]] = {}

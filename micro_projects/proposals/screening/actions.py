@@ -96,7 +96,10 @@ def screen(
 
 
 def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """The sub-district officer may always decide, and the district only after `until`."""
+    """Raise `Refused` unless it is the actor's turn to decide.
+
+    The sub-district officer may always decide, and the district only after `until`.
+    """
     require(by.holds(rules.get_deciding_roles(until, now), proposal.path), rules.NOT_YET_OVERDUE, until=until)
 
 
@@ -123,7 +126,10 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
 
 
 def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """If the appeal is `carried`, readmit the proposal and supplement any D1 notice (P4)."""
+    """Record the decision on a screening appeal.
+
+    If the appeal is `carried`, readmit the proposal and supplement any D1 notice (P4).
+    """
     proposal = queries.by_id(proposal_id)
     row = queries.appeal(proposal_id)
     require(row is not None and row.decided_at is None, WRONG_STATE)

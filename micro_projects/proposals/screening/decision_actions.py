@@ -130,7 +130,10 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
 
 
 def record_referral_vote(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """If the referral is not `carried`, the refusal becomes final at its deadline (P14)."""
+    """Record the council's vote on referring a refusal to the district.
+
+    If the referral is not `carried`, the refusal becomes final at its deadline (P14).
+    """
     proposal = queries.by_id(proposal_id)
     by_office = who_decides(proposal, now)
     if carried:
@@ -231,7 +234,10 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
 
 
 def _require_not_held(proposal: Proposal) -> None:
-    """An open D1 or D2 objection or a disputed meeting blocks, as upholding it later would do nothing."""
+    """Raise `Refused` while the proposal is held.
+
+    An open D1 or D2 objection or a disputed meeting blocks, as upholding it later would do nothing.
+    """
     open_count = log_queries.open_objections(proposal.id, "D1") + log_queries.open_objections(
         proposal.id, "D2"
     )
@@ -241,7 +247,10 @@ def _require_not_held(proposal: Proposal) -> None:
 
 
 def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
-    """It must be complete and impartial, with the text unchanged and the approval conditions met."""
+    """Raise `Refused` unless the ruling is valid.
+
+    It must be complete and impartial, with the text unchanged and the approval conditions met.
+    """
     require_no_interest(by, proposal)
     require(ruling.meeting_number.strip() or sole_community.get().standalone, rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)

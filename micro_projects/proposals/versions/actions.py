@@ -24,7 +24,10 @@ from micro_projects.web.access import permit
 
 
 def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
-    """Once a proposal is seconded, only small typo fixes are allowed, counted cumulatively."""
+    """Store a corrected text as a new version.
+
+    Once a proposal is seconded, only small typo fixes are allowed, counted cumulatively.
+    """
     permit(by, "proposal.correct", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)

@@ -220,7 +220,10 @@ def check_delivery(
     project_url: str,
     now: datetime,
 ) -> Cell:
-    """`required` has the kinds that must exist by now, each with the time of any step that waited."""
+    """Check a project's own notices.
+
+    `required` has the kinds that must exist by now, each with the time of any step that waited.
+    """
     parts = []
     for kind, published in notices.items():
         name = KINDS[kind].name

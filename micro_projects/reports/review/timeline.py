@@ -45,7 +45,10 @@ class Step(NamedTuple):
 def build_steps(
     row: ComplianceRow, screening_due_at: datetime | None, met_at: datetime | None = None
 ) -> list[Step]:
-    """`met_at` is when the council met to resolve, which on paper is earlier than its record."""
+    """Return the three discussions and disclosures, then the notices of the delivery.
+
+    `met_at` is when the council met to resolve, which on paper is earlier than its record.
+    """
     screening, first_notice, deliberation, second_notice, vote, _last_notice = row.cells
     discussions = {
         0: _compare_deadline(N_("初审办结"), screening_due_at, screening.at),

@@ -62,7 +62,10 @@ def open_audit(
 
 
 def secret_of(code: str) -> bytes:
-    """The sampling secret derives from the code, so that the preview and the real transaction agree."""
+    """Return the audit's sampling secret.
+
+    The sampling secret derives from the code, so that the preview and the real transaction agree.
+    """
     return vault().index("audit", code)
 
 
@@ -133,7 +136,10 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
 
 def _require_hearing_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
-    """The comment period includes outage days that the scheduler has yet to add."""
+    """Raise `refusal` while the draft report is open for comment.
+
+    The comment period includes outage days that the scheduler has yet to add.
+    """
     require(rules.is_hearing_complete(0, audit.hear_until, now), refusal, until=audit.hear_until)
     new_end = _find_extended_deadline(audit, now)
     require(new_end is None, refusal, until=new_end)

@@ -184,7 +184,10 @@ def _render_audit_page(
 
 
 def _get_form_name(form: Any) -> str:
-    """The name decides where an error is displayed; anything but an audit form gives `page`."""
+    """Return the name of a submitted audit form.
+
+    The name decides where an error is displayed; anything but an audit form gives `page`.
+    """
     return next((name for name, kind in KINDS.items() if type(form) is kind), "page")
 
 
@@ -220,7 +223,10 @@ def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime],
 
 
 def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> ResponseReturnValue:
-    """Reject the submission if the draft report changed after the page was shown."""
+    """Handle a form that acts on an audit's draft report.
+
+    Reject the submission if the draft report changed after the page was shown.
+    """
 
     def run_if_unchanged(audit_row: Audit, at: datetime) -> None:
         require_unchanged(audit_row.draft or "")

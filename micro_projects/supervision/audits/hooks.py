@@ -51,7 +51,10 @@ def is_auditing(path: str) -> bool:
 
 
 def covers(by: Actor, path: str, now: datetime) -> bool:
-    """An independent auditor with a running audit of the area may see its non-public content."""
+    """Return whether the actor is auditing the area.
+
+    An independent auditor with a running audit of the area may see its non-public content.
+    """
     is_independent = rules.independent(path, [(holding.role, holding.path) for holding in by.bound_by])
     return is_independent and queries.covering(by, path, now) is not None
 

@@ -21,7 +21,10 @@ from micro_projects.web.access import permit
 
 
 def population(by: Actor, audit: Audit, what: str) -> list[PopulationItem]:
-    """This is slow for a district, so call it before taking the write lock."""
+    """Return the items of kind `what` in the audit's scope.
+
+    This is slow for a district, so call it before taking the write lock.
+    """
     permit(by, "audit.sample", audit.place_id, audit.path)
     return population_queries.list_items(what, audit.path, *period(audit))
 
@@ -98,7 +101,10 @@ def write_paper(
     outcome: str | None = None,
     document: StoredUpload | None = None,
 ) -> AuditPaper:
-    """A paper is general or about the sampled `item` (sample, rank), whose previous one it replaces."""
+    """Store a working paper.
+
+    A paper is general or about the sampled `item` (sample, rank), whose previous one it replaces.
+    """
     permit(by, "audit.write_paper", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(audit.state == "open", rules.NOT_RUNNING)

@@ -78,7 +78,10 @@ class PopulationSnapshot(NamedTuple):
 
 
 def snapshot_population(project: Project) -> PopulationSnapshot:
-    """This is slow for a large roll, so call it before taking the write lock."""
+    """Record which residents may evaluate a project.
+
+    This is slow for a large roll, so call it before taking the write lock.
+    """
     since = change_detection.get_last_audit_id()
     eligible = queries.population(project, get_ruleset(project).evaluation_asked)
     return PopulationSnapshot(since, Population.of(eligible.people), eligible.grids)
@@ -139,7 +142,10 @@ def drawn(lot: RandomDraw, now: datetime) -> None:
 
 
 def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> Evaluation:
-    """Invite the first residents in the draw. Those who left the roll are skipped, which is published."""
+    """Open an evaluation.
+
+    Invite the first residents in the draw. Those who left the roll are skipped, which is published.
+    """
     permit(by, "evaluation.begin", project.place_id, project.path)
     chosen, skipped = _choose_invitees(draw, project.place_id, get_ruleset(project).evaluation_asked)
     evaluation = _open_evaluation(by, project, draw.number, chosen, now)

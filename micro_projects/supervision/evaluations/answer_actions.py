@@ -49,7 +49,10 @@ def answer(by: Actor, project: Project, said: Answers, now: datetime) -> None:
 
 
 def record(by: Actor, project: Project, who: str, said: Answers, now: datetime) -> None:
-    """`who` is a paper questionnaire's code or, at the counter, an ID, phone or roll number."""
+    """Record an answer that staff enter.
+
+    `who` is a paper questionnaire's code or, at the counter, an ID, phone or roll number.
+    """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
     evaluation = _require_open_evaluation(project, now)

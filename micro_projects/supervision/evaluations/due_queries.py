@@ -67,7 +67,10 @@ def _select_to_draw() -> Executable:
 
 
 def compute_opening_time(in_use_on: date | None, pack_json: str, number: int) -> datetime:
-    """It opens at 09:00 local time, the cycle's number of days after the project came into use."""
+    """Return when evaluation `number` opens.
+
+    It opens at 09:00 local time, the cycle's number of days after the project came into use.
+    """
     assert in_use_on is not None
     ruleset = Ruleset.thawed(pack_json.encode())
     days = ruleset.evaluate_after_days if number == 1 else ruleset.evaluate_again_days

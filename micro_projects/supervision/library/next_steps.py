@@ -28,6 +28,7 @@ label_task("library.write_lesson", NC_("task", "总结项目经验"), Button.WRI
 
 
 def list_steps(scope: Scope) -> list[NextStep]:
+    """Return a worker's evaluated projects that lack a lesson. They are finished, so no board lists them."""
     has_readers = not sole_community.get().code  # a lesson is for other communities
     if not has_readers or scope.viewer is None or "worker" not in scope.viewer.roles:
         return []

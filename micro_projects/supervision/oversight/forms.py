@@ -173,7 +173,7 @@ class Raise(AttachmentForm):
     )
 
     def __init__(self, *args: Any, severities: tuple[str, ...], holds: bool, **kwargs: Any) -> None:
-        """`holds` offers the option to suspend the project's next payment."""
+        """Offer a finding of one of `severities`. `holds` offers the option to suspend the project's next payment."""
         super().__init__(*args, **kwargs)
         self.severity.choices = [
             SelectChoice(

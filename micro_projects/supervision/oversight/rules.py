@@ -257,7 +257,10 @@ def office_of(by: Actor, path: str) -> str:
 
 
 def raises_as(by: Actor, path: str) -> str:
-    """The role defaults to `supervisor`. An auditor who is not independent is refused."""
+    """Return the role in which the actor raises findings in an area.
+
+    The role defaults to `supervisor`. An auditor who is not independent is refused.
+    """
     office = office_of(by, path)
     require(office or not by.holds(frozenset({"auditor"}), path), independence.NOT_INDEPENDENT)
     return office or "supervisor"

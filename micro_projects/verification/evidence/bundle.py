@@ -59,7 +59,10 @@ def _hash_shipped_code() -> str:
 
 
 def _iter_all_files(scope: Scope, heads: list[LogHead]) -> Files:
-    """The manifest follows the files it lists, except the verifier's, which are hashed in advance."""
+    """Yield (path, content) for every file of the bundle.
+
+    The manifest follows the files it lists, except the verifier's, which are hashed in advance.
+    """
     hashes: dict[str, str] = {}
     verifier = {f"verifier/{path}": body for path, body in sorted(source_export.source_files().items())}
     for path, body in _iter_content_files(scope, heads):

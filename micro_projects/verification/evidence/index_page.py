@@ -29,7 +29,7 @@ def page(about: Scope, heads: list[LogHead]) -> bytes:
 
 
 def _list_signing_keys(head: LogHead) -> list[bytes]:
-    """Only keys that signed the checkpoint count: anyone can add to a bundle's key file."""
+    """Return the keys that signed the checkpoint, and no others: anyone can add to a bundle's key file."""
     if not head.checkpoint.size:
         return []
     keys = [note.Verifier(head.log.origin, public_key) for public_key in head.keys]

@@ -172,7 +172,10 @@ class VerificationRun:
         return list(self.logs).index(entry.log), entry.index
 
     def rotated(self, log: Log) -> bool:
-        """An entry announcing a new key is not proof of a rotation: any signer can add one."""
+        """Return whether a log announces a new signing key.
+
+        An entry announcing a new key is not proof of a rotation: any signer can add one.
+        """
         return any(kind == "log.key_added" for kind, _ in log.subjects.values())
 
     def untold(self, *kinds: str) -> list[Entry]:

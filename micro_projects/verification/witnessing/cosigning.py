@@ -27,7 +27,10 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
 
 
 def verify_note(raw: str, log: LogState) -> tuple[Checkpoint, str, note.Note]:
-    """Return (checkpoint, signed text, note); an untrusted key or other origin raises `NotSigned`."""
+    """Verify a signed note against the log's trusted keys.
+
+    Return (checkpoint, signed text, note); an untrusted key or other origin raises `NotSigned`.
+    """
     try:
         signed_note = note.open_note(raw, log.keys)
         head = checkpoint.parse(signed_note.text)

@@ -53,7 +53,10 @@ class BallotPageState:
 
 
 def _parse_page_state(form_data: Any) -> BallotPageState:
-    """Project codes are validated later, by the ballot rules."""
+    """Parse a submitted ballot's choices, order, filter and comparison.
+
+    Project codes are validated later, by the ballot rules.
+    """
     ranks_or_points = {name[len(BESIDE) :]: form_data[name] for name in form_data if name.startswith(BESIDE)}
     fields = {
         name: text.clean_line(form_data.get(name, ""))

@@ -114,7 +114,10 @@ def build_filter_options(place_id: int, lines: Sequence[BallotLine]) -> FilterOp
 
 
 def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[BallotLine]:
-    """Use the space-separated positions in `said`, or shuffle if it is invalid; no seed is stored."""
+    """Return the ballot's projects in the voter's order.
+
+    Use the space-separated positions in `said`, or shuffle if it is invalid; no seed is stored.
+    """
     by_position = {str(line.place): line for line in lines}
     positions = said.split()
     if len(positions) == len(lines) and set(positions) == by_position.keys():
@@ -139,7 +142,10 @@ class FilteredProjects(NamedTuple):
 def filter_projects(
     lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, sought_: ProjectFilter
 ) -> FilteredProjects:
-    """Chosen projects stay visible even if they do not match the filter."""
+    """Return the ballot's items that match the filter.
+
+    Chosen projects stay visible even if they do not match the filter.
+    """
     chosen_codes = set(form.named(ballot_form))
     ranks_or_points = form.page.data.beside
     rivals = _map_exclusive_rivals(lines)

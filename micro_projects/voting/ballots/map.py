@@ -29,7 +29,7 @@ def on_ballot(listed: FilteredProjects) -> tuple[FilteredProjects, MapDisplay | 
 
 
 def _add_map_marker(item: BallotItem, number: int, grid: str) -> BallotItem:
-    """Also add the grid's name, unless the location text already has it."""
+    """Give a ballot's item its number on the map. Also add the grid's name, unless the location text already has it."""
     return item._replace(number=number, grid=grid if grid and not mentions_grid(item.location, grid) else "")
 
 

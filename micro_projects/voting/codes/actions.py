@@ -78,7 +78,10 @@ def issue(
 
 
 def require_printable(round_: Round, now: datetime) -> None:
-    """A letter states the closing time, so none is printed after it or while it awaits extension."""
+    """Raise `Refused` unless voting letters may be printed now.
+
+    A letter states the closing time, so none is printed after it or while it awaits extension.
+    """
     require(not seems_closed(round_, now), DAYS_OWED)
     rules.require_letters(round_.channels, round_.state, get_closing_time(round_, now), now)
 

@@ -121,7 +121,10 @@ def _require_no_newer_run(round_: Round, form: Letters) -> None:
 
 
 def _issue_and_print(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool) -> Response:
-    """Typesetting is slow, so it happens before the write transaction that activates the codes."""
+    """Generate codes, typeset the letters and return their PDF.
+
+    Typesetting is slow, so it happens before the write transaction that activates the codes.
+    """
     actions.require_printable(round_, now())
     require(recipients, rules.NOTHING_TO_PRINT)
     codes = {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in recipients}

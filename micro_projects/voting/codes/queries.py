@@ -49,7 +49,10 @@ _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == 
 
 
 def _build_exists_condition(query: Select[int], *tables: Any) -> ColumnElement[bool]:
-    """Use a scalar subquery: PostgreSQL would turn EXISTS into a join planned from stale statistics."""
+    """Return a condition like EXISTS.
+
+    Use a scalar subquery: PostgreSQL would turn EXISTS into a join planned from stale statistics.
+    """
     return query.correlate_except(*tables).scalar_subquery().is_not(None)
 
 
@@ -167,7 +170,10 @@ def recipient(round_id: int, entry_code: str) -> Recipient:
 
 
 def _select_recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
-    """`voter` maps a roll entry to the entry that it votes under, by default itself."""
+    """Select the addressees of a round's voting letters.
+
+    `voter` maps a roll entry to the entry that it votes under, by default itself.
+    """
     grid = aliased(Place)
     return (
         select(RoundVoter.entry_id, RollEntry.person_id, RollEntry.household, grid.name)

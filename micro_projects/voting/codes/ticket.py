@@ -55,5 +55,8 @@ def end(answer: Response, path: str) -> None:
 
 
 def _build_signer() -> URLSafeSerializer:
-    """Signing out changes the salt of the cookie that admits a code's holder to the ballot."""
+    """Return the signer of a code holder's cookie.
+
+    Signing out changes the salt of the cookie that admits a code's holder to the ballot.
+    """
     return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{get_sign_out_prefix()}")

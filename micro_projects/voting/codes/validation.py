@@ -61,14 +61,20 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
 
 
 def _require_can_vote(round_id: int, entry_id: int) -> None:
-    """Only casting tells whether the voter has voted, so nobody can pick out idle codes for free."""
+    """Raise `Refused` if the round is not open or the voter cannot cast.
+
+    Only casting tells whether the voter has voted, so nobody can pick out idle codes for free.
+    """
     round_ = queries.by_id(round_id)
     require_in_time(round_, now())
     require(queries.get_entry_status(round_id, entry_id).voter, code_rules.JOINED)
 
 
 def _record_failed_attempt(limits: Mapping[str, int]) -> Refused:
-    """Return the error to raise. Once a limit is reached, nothing is recorded and the user must wait."""
+    """Count an unknown code against the rate limits.
+
+    Return the error to raise. Once a limit is reached, nothing is recorded and the user must wait.
+    """
     keys = {people_queries.vault().index("code_attempt", key): limit for key, limit in limits.items()}
     minutes = max(_get_wait_minutes(key, limit, now()) for key, limit in keys.items())
     if minutes:

@@ -39,7 +39,10 @@ PATH = "/vote"
 @bp.get(PATH)
 @allow("ballot.cast_by_code")
 def code_start() -> ResponseReturnValue:
-    """The letter's QR code passes the code in the URL fragment, which is not sent to the server."""
+    """Show the page for typing a voting code.
+
+    The letter's QR code passes the code in the URL fragment, which is not sent to the server.
+    """
     forget_letter_holder()
     return _render_code_form(LetterCode(formdata=None))
 

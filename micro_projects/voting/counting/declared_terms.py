@@ -116,8 +116,8 @@ def parse_terms(value: Any, line: int) -> DeclaredTerms:
     return DeclaredTerms(
         rule,
         Ties(ties, {project: rank for rank, project in enumerate(draw_order)}),
-        reader.count("borda_top"),
-        reader.count("empty") or 0,
+        reader.read_count("borda_top"),
+        reader.read_count("empty") or 0,
         reader.figures("beyond"),
     )
 
@@ -151,7 +151,8 @@ class _TermsReader:
         self._need(isinstance(mapping, dict), key)
         return {project: self._exact(text, key) for project, text in mapping.items()}
 
-    def count(self, key: str) -> int | None:
+    def read_count(self, key: str) -> int | None:
+        """Return the positive integer under `key`, or None if it is absent."""
         number = self.value.get(key)
         self._need(number is None or (type(number) is int and 0 < number <= 10**9), key)
         return number

@@ -15,7 +15,10 @@ from micro_projects.voting.counting.rule_types import Allocation, ScoredRound
 
 
 def allocate(standing: ScoredRound, *, no_skip: bool, threshold: bool) -> Allocation:
-    """`no_skip` stops at the first project that does not fit; `threshold` applies `min_score`."""
+    """Allocate the budget greedily, and report the ties that mattered.
+
+    `no_skip` stops at the first project that does not fit; `threshold` applies `min_score`.
+    """
     min_score = standing.rule.min_score if threshold else None
     ranked = standing.ranked()
     candidates = [

@@ -12,7 +12,10 @@ from micro_projects.voting.counting.round_data import Ballot, Form, Number, Proj
 
 @dataclass(frozen=True, slots=True)
 class PublishedProject:
-    """The figures are official, or None; `selected` is 1 for a winner, 2 or 3 for special cases."""
+    """A project as its file published it.
+
+    The figures are official, or None; `selected` is 1 for a winner, 2 or 3 for special cases.
+    """
 
     project: Project
     votes: Number | None

@@ -193,7 +193,10 @@ class _JsonValidator:
         return self._text.count("\n", 0, max(index, 0)) + 1
 
     def need(self, condition: object, where: str, refusal: Refusal, mark: str = "") -> None:
-        """`where` is the JSON path, and `mark` is text that locates the line."""
+        """Raise `refusal` unless `condition` holds.
+
+        `where` is the JSON path, and `mark` is text that locates the line.
+        """
         if condition:
             return
         line = self.line(mark or f'"{where.split(".")[0].split("[")[0]}"')

@@ -67,7 +67,10 @@ class ScoredRound:
         return (-self.scores[project.id], *tie)
 
     def supposed_key(self, project: Project, more: int = 0, cost: Number | None = None) -> Key:
-        """Suppose `more` points or another `cost`. In an approval round a point is also a vote."""
+        """Return the sort key that the project would have.
+
+        Suppose `more` points or another `cost`. In an approval round a point is also a vote.
+        """
         votes = self.votes[project.id] + (more if self.data.form == "approval" else 0)
         assumed_cost = project.cost if cost is None else cost
         tie = self.ties.key(project, assumed_cost, votes, self.places[project.id], supposed=True)

@@ -40,7 +40,10 @@ def proven_same(reach: ScoreBounds, rule: Rule, winners: frozenset[str], no_skip
 
 
 def _may_be_funded(bounds: ScoreBounds, terms: Terms, funded: list[Project], project: Project) -> bool:
-    """The winners certainly ranked ahead must leave enough budget, and none be in its group."""
+    """Return whether a project might still be funded.
+
+    The winners certainly ranked ahead must leave enough budget, and none be in its group.
+    """
     remaining: Number = bounds.data.budget
     for winner in funded:
         if bounds.ahead(winner, project):

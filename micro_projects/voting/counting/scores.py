@@ -9,7 +9,10 @@ from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
 
 
 def votes(data: RoundData) -> dict[str, int]:
-    """A ballot that names a project twice counts twice, as in the 22 published files that do so."""
+    """Return how many ballots name each project.
+
+    A ballot that names a project twice counts twice, as in the 22 published files that do so.
+    """
     totals = dict.fromkeys((project.id for project in data.projects), 0)
     single_ballots = (ballot.projects for ballot, times in data.ballots if times == 1)
     totals.update(Counter(chain.from_iterable(single_ballots)))

@@ -70,7 +70,10 @@ class DecryptedBallots:
 
 
 def decrypt_ballots(round_: Round) -> list[Content]:
-    """The sealed ballots are immutable after reconciliation, so no lock is needed."""
+    """Return the round's ballots in the clear.
+
+    The sealed ballots are immutable after reconciliation, so no lock is needed.
+    """
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
     key = round_keys.private(round_.code)
     return [
@@ -115,7 +118,10 @@ def unseal(
 
 
 def delete_sealed_batch(round_: Round) -> bool:
-    """Return whether a batch was deleted; none is while they are needed or at most one batch remains."""
+    """Delete one batch of a round's encrypted ballots.
+
+    Return whether a batch was deleted; none is while they are needed or at most one batch remains.
+    """
     unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
     surplus = queries.sealed_count(round_.id) - AT_ONCE if unneeded else 0
     if surplus > 0:
@@ -198,7 +204,10 @@ def _is_count_current(prepared: PreparedCount, round_: Round) -> bool:
 def _count_and_publish(
     by: Actor, round_: Round, now: datetime, prepared: PreparedCount | None = None
 ) -> None:
-    """If a tie needs a draw, prepare that instead. `prepared` is a count to reuse if still valid."""
+    """Count the round, publish the result and update its proposals.
+
+    If a tie needs a draw, prepare that instead. `prepared` is a count to reuse if still valid.
+    """
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     result = (
         prepared if prepared is not None and _is_count_current(prepared, round_) else prepare_count(round_)
@@ -274,7 +283,10 @@ def recounted(round_: Round) -> Mapping[str, int]:
 
 
 def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
-    """The stored votes must equal a direct recount (invariant 5); `ahead` is a precomputed one."""
+    """Raise `RuntimeError` if the count is wrong.
+
+    The stored votes must equal a direct recount (invariant 5); `ahead` is a precomputed one.
+    """
     votes = recounted(round_) if ahead is None else ahead
     for line in queries.result(round_.id):
         if line.tally is None or line.tally.votes != votes.get(line.project.code, 0):

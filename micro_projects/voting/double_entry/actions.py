@@ -82,7 +82,7 @@ def _begin_pass(by: Actor, round_: Round, input_method: str, now: datetime) -> P
 def _store_entry(
     by: Actor, round_: Round, entry_pass: PaperPass, serial: str, marks: Marks, now: datetime
 ) -> PaperEntry:
-    """A paper ballot is entered at most twice, by different workers."""
+    """Store one reading of a paper ballot. A paper ballot is entered at most twice, by different workers."""
     formatted_serial = paper_numbers.serial(serial)
     sheet = require_found(queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=formatted_serial)
     require(not sheet.cancelled, paper_rules.CANCELLED, serial=formatted_serial)
@@ -125,7 +125,10 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
 
 
 def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
-    """Return the ballot count. The entries are then compared with the second worker's, and are final."""
+    """Finish the worker's pass over the paper ballots.
+
+    Return the ballot count. The entries are then compared with the second worker's, and are final.
+    """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     entry_pass = require_found(queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
@@ -182,7 +185,7 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
     """
     permit(by, "paper.finish", round_.place_id, round_.path)
     _require_entering(round_)
-    open_passes = queries.open_passes(round_.id)
+    open_passes = queries.count_unfinished_passes(round_.id)
     require(not open_passes, paper_rules.PASSES_OPEN, count=open_passes)
     entered_once = queries.count_entered_once(round_.id)
     require(not entered_once, paper_rules.ENTERED_ONCE, count=entered_once)

@@ -51,7 +51,7 @@ def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
     )
 
 
-def open_passes(round_id: int) -> int:
+def count_unfinished_passes(round_id: int) -> int:
     query = select(func.count()).where(PaperPass.round_id == round_id, PaperPass.finished_at.is_(None))
     return db.session.scalar(query) or 0
 

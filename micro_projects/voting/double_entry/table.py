@@ -113,7 +113,7 @@ SAMPLE = BALLOTS.sample
 
 
 def table(data: bytes, told: Mapping[str, str] | None = None) -> ParsedTable:
-    """`told` holds the user's mapping of headings to columns."""
+    """Parse an uploaded table of ballots. `told` holds the user's mapping of headings to columns."""
     require(len(data) <= LARGEST, TOO_BIG)
     try:
         return read(read_workbook(data), BALLOTS, told)

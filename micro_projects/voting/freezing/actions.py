@@ -351,7 +351,10 @@ def _build_ballot_row(
     group: str,
     opinion: opinion_queries.CurrentOpinions | None,
 ) -> RoundProject:
-    """Use the publicly posted text, and the expert opinion's price or else the estimate."""
+    """Build a proposal's row on the ballot.
+
+    Use the publicly posted text, and the expert opinion's price or else the estimate.
+    """
     return RoundProject(
         round_id=round_id,
         proposal_id=proposal.id,

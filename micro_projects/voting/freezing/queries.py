@@ -170,7 +170,10 @@ def roll_until(round_: Round) -> datetime | None:
 
 
 def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIEW) -> datetime | None:
-    """The next round waits if the funds cover no proposal and a refusal under review may free more."""
+    """Return until when the round after `void` waits for money, or None.
+
+    The next round waits if the funds cover no proposal and a refusal under review may free more.
+    """
     until = repeat_by(void.state_since, ZONE)
     refused = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     refused = refused.where(SubjectRow.cycle_id == void.cycle_id, Proposal.state.in_(states))
@@ -345,7 +348,10 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
 
 
 def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
-    """Proposals that still owe a new version after an upheld objection cannot be approved."""
+    """Return the ids of the proposals that were never rewritten.
+
+    Proposals that still owe a new version after an upheld objection cannot be approved.
+    """
     query = select(Rerun.proposal_id).where(Rerun.proposal_id.in_(proposal_ids), Rerun.settled_at.is_(None))
     return set(db.session.scalars(query))
 

@@ -37,7 +37,10 @@ def borda_top(form: str, most: int) -> int | None:
 def counting_rule(
     name: str, least: Number | None, groups: Iterable[tuple[str, str]], overshoot: int, add_step: int
 ) -> Rule:
-    """`groups` pairs projects with group labels; `overshoot` is in basis points, `add_step` in fen."""
+    """Build a counting `Rule` from a round's frozen terms.
+
+    `groups` pairs projects with group labels; `overshoot` is in basis points, `add_step` in fen.
+    """
     exclusive: dict[str, frozenset[str]] = {}
     for project, group in groups:
         if group:

@@ -27,7 +27,10 @@ _UNTIL_RECONCILED = ("frozen", "open", "closed", "entering")
 def hand_out(
     by: Actor, round_: Round, first: int, last: int, purpose: str, to_id: int, now: datetime
 ) -> PaperIssue:
-    """The worker `to_id` becomes accountable for the sheets with stubs `first` to `last`."""
+    """Hand ballot sheets to a worker.
+
+    The worker `to_id` becomes accountable for the sheets with stubs `first` to `last`.
+    """
     permit(by, "paper.hand_out", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)
@@ -103,7 +106,10 @@ def deny_at_counter(by: Actor, round_: Round, entry: RollEntry, number: int, now
 
 
 def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> None:
-    """`number` is the stub. The `serial`, if given, is cancelled so that it cannot be entered."""
+    """Record a sheet as spoiled.
+
+    `number` is the stub. The `serial`, if given, is cancelled so that it cannot be entered.
+    """
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)

@@ -113,7 +113,10 @@ def _count_rows_by(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
 
 
 def _load_published_hashes(round_id: int) -> set[str]:
-    """Read back to the last redacted entry. Unparsable entries are left to the log's own check."""
+    """Return the hashes of the serial numbers that the round has published.
+
+    Read back to the last redacted entry. Unparsable entries are left to the log's own check.
+    """
     query = (
         select(ContentPart.body)
         .join(LogEntry, and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index))

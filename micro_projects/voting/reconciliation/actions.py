@@ -106,7 +106,10 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _leave_to_council(by: Actor, round_: Round, msgid: str, voted: int, now: datetime) -> None:
-    """If few people voted, also delete the encrypted ballots now; otherwise the scheduler does."""
+    """Hand the round's decision to the council, and publish why.
+
+    If few people voted, also delete the encrypted ballots now; otherwise the scheduler does.
+    """
     round_.resolve_by = "council"
     audit_trail.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
@@ -214,7 +217,10 @@ def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: date
 
 
 def assess_discrepancy(round_: Round) -> Verdict:
-    """Its inputs are immutable. With no valid ballot, a change of winner can never be ruled out."""
+    """Decide whether missing or surplus ballots could change a winner.
+
+    Its inputs are immutable. With no valid ballot, a change of winner can never be ruled out.
+    """
     if round_.ballots == 0:
         return Verdict(could=True, exact=False)
     missing, surplus = count_missing_and_surplus(reconciliation_queries.account(round_.id))

@@ -43,7 +43,10 @@ def to_reconcile(now: datetime) -> Iterator[Due]:
 
 
 def _are_explained(round_: Round, differences: Sequence[RoundDifference]) -> bool:
-    """The counts are rechecked only once everything is explained, to keep each scheduler run cheap."""
+    """Return whether all differences are explained and still current.
+
+    The counts are rechecked only once everything is explained, to keep each scheduler run cheap.
+    """
     if not reconciliation_queries.explained(differences):
         return False
     return reconciliation_queries.matches_recorded(differences, reconciliation_queries.lines(round_))

@@ -37,7 +37,10 @@ def too_few(round_: Round) -> bool:
 
 
 def _is_turnout_too_low(round_: Round, voted: int | None) -> bool:
-    """`voted` is None, which gives False, if voting was not extended."""
+    """Return whether `voted` is below the minimum turnout.
+
+    `voted` is None, which gives False, if voting was not extended.
+    """
     return voted is not None and not rules.enough(voted, round_.roll_size, round_.min_turnout)
 
 

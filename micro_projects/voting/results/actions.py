@@ -162,7 +162,10 @@ def _total_funded_projects(round_: Round) -> tuple[int, Money]:
 
 
 def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> None:
-    """The last vote adopts the round. A carried proposal is funded if it fits and its group is free."""
+    """Record the council's vote on one proposal.
+
+    The last vote adopts the round. A carried proposal is funded if it fits and its group is free.
+    """
     row = queries.on_ballot_of(proposal_id)
     require(row is not None, rules.NO_ROUND)
     assert row is not None
@@ -226,7 +229,10 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
 
 
 def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None:
-    """Once the result is adopted, no motion can void the round; only an objection against D3 can."""
+    """Void the round if the motion carried.
+
+    Once the result is adopted, no motion can void the round; only an objection against D3 can.
+    """
     require(round_.state in rules.RUNNING, rules.ROUND_OVER)
     request = void_queries.open_void_request(round_.id)
     require(request is not None, rules.UNKNOWN_GROUND)
@@ -275,7 +281,10 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
 
 
 def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
-    """Return the log entry's message id, and the proposals ended because they cannot be approved."""
+    """Return a void round's proposals to the ballot.
+
+    Return the log entry's message id, and the proposals ended because they cannot be approved.
+    """
     proposals = queries.list_own_proposals(round_.id)
     excluded = exclusive_group_queries.excluded(
         [candidate.id for candidate in proposals if candidate.state == "not_funded"]
@@ -325,7 +334,10 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
 
 
 def _mark_not_funded(by: Actor, unrewritten: Sequence[Proposal], now: datetime) -> None:
-    """These proposals were never rewritten after an upheld objection; their authors are notified."""
+    """Mark proposals as not funded.
+
+    These proposals were never rewritten after an upheld objection; their authors are notified.
+    """
     with batch_notifications():
         transition_each(unrewritten, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in unrewritten:

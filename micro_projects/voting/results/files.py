@@ -223,7 +223,10 @@ def attached_to(notice: Notice) -> Attachments | None:
 
 
 def export(round_: Round, format_: str) -> str:
-    """The format is `pb`, `csv`, `round` (complete JSON) or `json` (result only), unless redacted."""
+    """Return a counted round as a file.
+
+    The format is `pb`, `csv`, `round` (complete JSON) or `json` (result only), unless redacted.
+    """
     require(format_ in FORMATS, rules.NO_FORMAT, format=format_)
     notice_queries.require_public(round_, _PARTS[format_])
     return FORMATS[format_](round_)

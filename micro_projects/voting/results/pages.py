@@ -45,7 +45,10 @@ class Bar:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """`why` and `rest` are the project's explanation; `official` is an imported file's winner flag."""
+    """One project in the result.
+
+    `why` and `rest` are the project's explanation; `official` is an imported file's winner flag.
+    """
 
     rank: int
     code: str

@@ -185,7 +185,10 @@ def _get_ballot_form(file_count: FileCount) -> str:
 
 
 def _get_overshoot_basis_points(rule: Rule) -> int:
-    """The allowance must be whole basis points, and Add1 must round budgets as this system does."""
+    """Return the rule's overshoot allowance.
+
+    The allowance must be whole basis points, and Add1 must round budgets as this system does.
+    """
     points = rule.overshoot * 10_000
     require(points.denominator == 1, rules.NOT_OUR_TERMS, what="overshoot")
     is_supported = not rule.name.startswith("mes_add1") or rule.whole == 1
@@ -203,7 +206,10 @@ def _get_project_title(row: PublishedProject) -> str:
 
 
 def _get_tie_rule(file_count: FileCount) -> TieRule:
-    """A random draw becomes `file`, because its projects are stored in drawn order."""
+    """Return the tie rule to store for an imported round.
+
+    A random draw becomes `file`, because its projects are stored in drawn order.
+    """
     rule = file_count.count.standing.ties.rule
     return "file" if rule == "lot" else rule
 
@@ -270,7 +276,10 @@ def _parse_dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
 
 
 def _parse_date(date_text: str, *, last: bool) -> date:
-    """A bare year becomes its first day, or its last if `last`; unrecognised text becomes 1970-01-01."""
+    """Parse a Pabulib date.
+
+    A bare year becomes its first day, or its last if `last`; unrecognised text becomes 1970-01-01.
+    """
     match = _DAY.fullmatch(date_text)
     if match is None:
         return date(1970, 1, 1)

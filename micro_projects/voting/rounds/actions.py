@@ -196,7 +196,10 @@ def enter(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def few_voted(round_: Round) -> bool:
-    """With at most 500 voters, ending the round deletes its ballots at once, without the scheduler."""
+    """Return whether few people voted.
+
+    With at most 500 voters, ending the round deletes its ballots at once, without the scheduler.
+    """
     return sum(queries.turnout(round_.id).values()) <= FEW
 
 
@@ -214,7 +217,10 @@ def disclose_step(
     /,
     **facts: Any,
 ) -> None:
-    """`facts` fill `msgid` and are logged as data, which `machine` adds to or overrides."""
+    """Publish a log entry about the round.
+
+    `facts` fill `msgid` and are logged as data, which `machine` adds to or overrides.
+    """
     message_params = {name: value for name, value in facts.items() if not isinstance(value, dict)}
     msgid = IN_HOUSEHOLDS.get(msgid, msgid) if round_.unit == "household" else msgid
     serialized = {name: _serialize_fact(value) for name, value in facts.items()}

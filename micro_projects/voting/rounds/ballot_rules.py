@@ -54,7 +54,10 @@ LONG_WORD = Refusal("long_word", N_("校验词过长，选票未提交。"), N_(
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """`costs` and `budget` are in fen; `most` limits the choices, and `points` the total points."""
+    """The frozen limits on a ballot.
+
+    `costs` and `budget` are in fen; `most` limits the choices, and `points` the total points.
+    """
 
     form: str
     costs: Mapping[str, int]

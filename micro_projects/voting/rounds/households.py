@@ -34,7 +34,10 @@ def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
 
 
 def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
-    """Look up per row (NULL if no vote): a join is as fast only with current PostgreSQL statistics."""
+    """Return the SQL expression for the channel of a voter's ballot.
+
+    Look up per row (NULL if no vote): a join is as fast only with current PostgreSQL statistics.
+    """
     query = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
     return query.correlate_except(RollMark).scalar_subquery()
 
@@ -94,7 +97,10 @@ def find_remaining_members(round_id: int, voter_ids: Collection[int]) -> dict[in
 
 
 def _moved_since_freezing(round_id: int) -> set[int]:
-    """The roll has no history, so changes of household come from the audit trail."""
+    """Return the ids of the roll entries whose household changed.
+
+    The roll has no history, so changes of household come from the audit trail.
+    """
     conditions = (AuditEntry.subject_id == round_id, AuditEntry.subject_kind == "round")
     freeze_audit_id = (
         db.session.scalar(select(AuditEntry.id).where(*conditions).order_by(AuditEntry.id).limit(1)) or 0

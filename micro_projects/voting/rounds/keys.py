@@ -76,7 +76,10 @@ def is_lost(round_: Round) -> bool:
 
 
 def _may_hold_key(file: Path, public_key: bytes) -> bool:
-    """An unreadable file may hold the private key, so it does not count as lost."""
+    """Return whether the file may hold the key for `public_key`.
+
+    An unreadable file may hold the private key, so it does not count as lost.
+    """
     try:
         key_bytes = file.read_bytes()
     except FileNotFoundError:

@@ -36,7 +36,10 @@ def new(word: str, code: str = "") -> Receipt:
 
 
 def derive_code(key: str, *parts: object) -> str:
-    """The code is deterministic, so that a ballot submitted twice has one receipt."""
+    """Derive a receipt code from `key` and `said`.
+
+    The code is deterministic, so that a ballot submitted twice has one receipt.
+    """
     message = "\x00".join(str(part) for part in parts).encode()
     for attempt in range(1000):
         digest = hmac.digest(key.encode(), _TAG + bytes([attempt >> 8, attempt & 255]) + message, "sha256")
@@ -55,7 +58,10 @@ def is_well_formed(code: str) -> bool:
 
 
 def hash_of(code: str, word: str) -> str:
-    """The published ballot is found by this hash. Spaces, dashes and case in the code are ignored."""
+    """Return the hash of a receipt code and its check word.
+
+    The published ballot is found by this hash. Spaces, dashes and case in the code are ignored.
+    """
     normalized = base32.normalize_code(code)
     normalized_word = unicodedata.normalize("NFC", word.strip())
     return hashlib.sha256(_TAG + normalized.encode() + b"\x00" + normalized_word.encode()).hexdigest()

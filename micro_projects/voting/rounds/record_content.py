@@ -25,7 +25,10 @@ class Content:
 
 
 def payload(round_hash: bytes, content: Content) -> bytes:
-    """The plaintext includes the round's hash, so that a ballot cannot be moved to another round."""
+    """Return the plaintext of a ballot.
+
+    The plaintext includes the round's hash, so that a ballot cannot be moved to another round.
+    """
     return canonical.dump(_serialize_content(content) | {"round": round_hash.hex()})
 
 

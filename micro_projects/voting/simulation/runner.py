@@ -122,7 +122,7 @@ def choices(place_id: int) -> list[Round]:
 
 
 def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
-    """The round must be counted, and its ballots public."""
+    """Load a round for comparing counting rules. The round must be counted, and its ballots public."""
     round_ = next((candidate for candidate in choices(place_id) if candidate.code == code), None)
     require(round_ is not None, NOT_OF_HERE)
     assert round_ is not None

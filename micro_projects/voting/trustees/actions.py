@@ -72,7 +72,7 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
 
 
 def _get_valid_shares(round_: Round, now: datetime) -> dict[str, KeyShare]:
-    valid_shares = queries.filter_valid_shares(round_, queries.shares(round_.id), now)
+    valid_shares = queries.filter_valid_shares(round_, queries.list_taken_shares(round_.id), now)
     return {share.seat: share for share in valid_shares}
 
 
@@ -100,7 +100,7 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
     (`delete_confirmed_share`).
     """
     permit(by, "round.take_share", round_.place_id, round_.path)
-    own_share = _require_own_share(by, queries.shares(round_.id))
+    own_share = _require_own_share(by, queries.list_taken_shares(round_.id))
     require(own_share.confirmed_at is None, rules.CONFIRMED)
     require(round_.state == "frozen", rules.TAKE_LATER)
     share = files.read_unconfirmed_share(round_.code, own_share.seat)
@@ -119,9 +119,12 @@ def _require_own_share(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
 
 
 def delete_confirmed_share(round_: Round, seat: str) -> None:
-    """Call this after the commit. The third confirmation also destroys the round's private key."""
+    """Delete the server's copy of a confirmed key share.
+
+    Call this after the commit. The third confirmation also destroys the round's private key.
+    """
     files.forget(round_.code, seat)
-    confirmed = [share for share in queries.shares(round_.id) if share.confirmed_at]
+    confirmed = [share for share in queries.list_taken_shares(round_.id) if share.confirmed_at]
     if rules.are_all_confirmed(confirmed) and round_.state == "frozen":
         files.give_up(round_.code)
 
@@ -150,7 +153,7 @@ def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
     """Verify a key share typed in after closing and store it in the key folder until a second one arrives."""
     permit(by, "round.return_share", round_.place_id, round_.path)
     require(queries.has_trustees(round_), rules.NO_KEEPERS)
-    shares = queries.shares(round_.id)
+    shares = queries.list_taken_shares(round_.id)
     own_shares = [
         key_share
         for key_share in shares
@@ -189,7 +192,7 @@ def restore(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _list_shares_in_seat_order(round_: Round) -> list[KeyShare]:
-    return sorted(queries.shares(round_.id), key=lambda share: rules.number_of(share.seat))
+    return sorted(queries.list_taken_shares(round_.id), key=lambda share: rules.number_of(share.seat))
 
 
 def _disclose_trustees(

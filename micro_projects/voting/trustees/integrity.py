@@ -41,7 +41,9 @@ def keepers() -> Iterator[Finding]:
                 f"round {round_.code}: its key was handed to the trustees, but is still on the server",
             )
         if split is not None and split.restored_at is not None:
-            returned = [share for share in queries.shares(round_.id) if share.returned_at is not None]
+            returned = [
+                share for share in queries.list_taken_shares(round_.id) if share.returned_at is not None
+            ]
             if len({share.returned_by for share in returned}) < 2:
                 yield Finding(
                     SECRECY, f"round {round_.code}: its key was restored by fewer than two trustees"

@@ -96,7 +96,10 @@ def _load_round_and_split(due: Due) -> tuple[Round, KeySplit | None]:
 
 
 def _remind_trustees(due: Due, round_: Round, step: str, now: datetime) -> None:
-    """`step` is to take or return a share; the overdue job also publishes which seats are late."""
+    """Remind the key trustees.
+
+    `step` is to take or return a share; the overdue job also publishes which seats are late.
+    """
     action = actions.report_late_trustees if due.key.endswith(LATE) else actions.remind
     action(CLOCK_ACTOR, round_, step, now)
 

@@ -79,14 +79,20 @@ def _list_available_seats(round_: Round, actor: Actor | None, seats: list[Seat])
 
 
 def _filter_eligible_seats(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str]:
-    """The actor must hold the seat's role and have seen no other seat's share."""
+    """Return the free seats that the actor may take.
+
+    The actor must hold the seat's role and have seen no other seat's share.
+    """
     eligible = [seat for seat in free_seats if actor.holds_own(frozenset({seat}), round_.path)]
     barred = queries.find_barred([round_.id]) if eligible else {}
     return [seat for seat in eligible if actor.id not in barred[round_.id, seat]]
 
 
 def list_returned_shares(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
-    """If two were returned and one's file was lost, omit it, so that the third trustee is asked."""
+    """Return the key shares that trustees have given back.
+
+    If two were returned and one's file was lost, omit it, so that the third trustee is asked.
+    """
     returned = [share for share in shares if share.returned_at]
     if len(returned) != mnemonics.NEEDED:
         return returned
@@ -142,7 +148,7 @@ def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
         return None
     if round_.resolve_by == "council":
         return None
-    shares = queries.shares(round_.id)
+    shares = queries.list_taken_shares(round_.id)
     split = queries.split_of(round_.id) if shares else None
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(

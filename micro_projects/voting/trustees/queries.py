@@ -29,7 +29,7 @@ def split_of(round_id: int) -> KeySplit | None:
     return db.session.get(KeySplit, round_id)
 
 
-def shares(round_id: int) -> Sequence[KeyShare]:
+def list_taken_shares(round_id: int) -> Sequence[KeyShare]:
     return db.session.scalars(select(KeyShare).where(KeyShare.round_id == round_id)).all()
 
 

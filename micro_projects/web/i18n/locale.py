@@ -243,7 +243,7 @@ def catalogue() -> NullTranslations:
 
 
 def language() -> str:
-    """Use the cookie, else Accept-Language, else the LOCALE setting; `zh` outside a request."""
+    """Return `zh` or `en`. Use the cookie, else Accept-Language, else the LOCALE setting; `zh` outside a request."""
     if not has_request_context():
         return "zh"
     code: str | None = _g().get("language")

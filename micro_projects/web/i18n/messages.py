@@ -50,7 +50,10 @@ class AgendaDue(NamedTuple):
 
 
 def build_message(msgid: str, **facts: Any) -> Sentence:
-    """A message that names the programme stores its present name, so signed text survives a renaming."""
+    """Return a `Sentence` to render later.
+
+    A message that names the programme stores its present name, so signed text survives a renaming.
+    """
     if site_identity.SHORT_NAME in msgid and (identity := site_identity.get()).programme:
         facts["programme_zh"] = identity.programme
         facts["programme_en"] = identity.programme_en or identity.programme

@@ -74,7 +74,10 @@ def frame(title: str, office: str, mark: str) -> Data:
 
 
 def pdf(made: bytes, name: str, sha256: bytes | None = None) -> Response:
-    """Caches must revalidate the ETag every time, because the content may be redacted later."""
+    """Return PDF bytes as an inline response, with their hash as ETag.
+
+    Caches must revalidate the ETag every time, because the content may be redacted later.
+    """
     response = Response(made, mimetype="application/pdf")
     save_as(response, f"{name}.pdf", inline=True)
     response.set_etag((sha256 or hashlib.sha256(made).digest()).hex())

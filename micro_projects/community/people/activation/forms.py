@@ -37,7 +37,10 @@ class ChooseAccount(ChoosePassword):
 
 
 class PrintSlips(Form):
-    """`seen` is the newest activation id shown, so a double click issues the codes only once."""
+    """The form that issues activation codes to a group.
+
+    `seen` is the newest activation id shown, so a double click issues the codes only once.
+    """
 
     who = HiddenField()
     seen = HiddenField()

@@ -22,7 +22,10 @@ NEXT = "after_activation"
 
 
 def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) -> ResponseReturnValue:
-    """`choose(login, password_hash)` saves both and returns the account, which is then signed in."""
+    """Ask for a password, and for a login if the account is new.
+
+    `choose(login, password_hash)` saves both and returns the account, which is then signed in.
+    """
     account = db.session.get(Account, person_id)
     has_password = account is not None and bool(account.password_hash)
     form = ChoosePassword() if has_password else ChooseAccount(login=account.login if account else "")

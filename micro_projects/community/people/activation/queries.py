@@ -83,7 +83,10 @@ def officials(
 
 
 def officials_without_code(path: str, now: datetime, *, on_paper: Select[int] | Sequence[int] = ()) -> int:
-    """Count those with no account or valid code; `on_paper` gives contractors who need no account."""
+    """Count the role holders who cannot get in.
+
+    Count those with no account or valid code; `on_paper` gives contractors who need no account.
+    """
     query = (
         select(func.count(RoleHolding.person_id.distinct()))
         .join(Place, Place.id == RoleHolding.place_id)
@@ -270,7 +273,10 @@ def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datet
 
 
 def administered(by: Actor, person_id: int) -> bool:
-    """`by` must administer every area where they ever had an entry or role (if none, the district)."""
+    """Return whether `by` administers the person.
+
+    `by` must administer every area where they ever had an entry or role (if none, the district).
+    """
     places = list_past_and_present_places(person_id) or db.session.scalars(
         select(Place).where(Place.parent_id.is_(None))
     )

@@ -30,7 +30,10 @@ _PEOPLE_PER_SLIP = 3
 
 
 def slips(place: Place, drawn: Mapping[int, str], now: datetime, *, by_household: bool = False) -> bytes:
-    """`drawn` holds plaintext codes by person id; their issue's audit entry covers decrypting names."""
+    """Render activation slips as a PDF.
+
+    `drawn` holds plaintext codes by person id; their issue's audit entry covers decrypting names.
+    """
     names = queries.secrets(list(drawn), "name")
     logins = activation_queries.logins(list(drawn))
     addresses = activation_queries.whereabouts(list(drawn), now)

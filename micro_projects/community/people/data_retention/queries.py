@@ -52,7 +52,10 @@ def select_forgotten_staff(on: Day) -> Select[int]:
 
 
 def _build_erasable_conditions(on: Day) -> tuple[ColumnElement[bool], ...]:
-    """Erasing needs no active account and no role after `on`; contractors are kept 3 years longer."""
+    """Return the SQL conditions that a person's data can be erased.
+
+    Erasing needs no active account and no role after `on`; contractors are kept 3 years longer.
+    """
     is_recent_contractor = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,

@@ -55,7 +55,10 @@ REPORTER_TOO_NEW = Refusal(
 def find_confirmers(
     staff: Iterable[Actor], path: str, *, person_id: int, reporter_id: int, unproven: Collection[int]
 ) -> frozenset[int]:
-    """A lower level never removes its own supervisors, unless nobody else holds office at theirs."""
+    """Return who of `staff` may confirm a report in this area.
+
+    A lower level never removes its own supervisors, unless nobody else holds office at theirs.
+    """
     others = [
         colleague
         for colleague in staff

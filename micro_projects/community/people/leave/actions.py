@@ -27,7 +27,10 @@ TERM_ENDED = N_("您在%(place)s代行%(role)s职责的工作已结束。")
 
 
 def record_leave(by: Actor, place: Place, person_id: int, until_on: date, now: datetime) -> None:
-    """The holder keeps their permissions while away, so nobody can be locked out this way."""
+    """Record that an office holder is away, or change the date of their return.
+
+    The holder keeps their permissions while away, so nobody can be locked out this way.
+    """
     holder = _require_colleague(by, "people.record_leave", place, person_id, now)
     today = now.astimezone(ZONE).date()
     rules.require_end_date(until_on, today, rules.LONGEST_LEAVE)

@@ -95,7 +95,10 @@ def may_record_leave(by: Actor, holder: Actor) -> bool:
 
 
 def list_appointing_roles(role: str, path: str) -> tuple[str, ...]:
-    """The order is that of asking. In a district, no community picks who approves, pays or audits it."""
+    """Return the roles that may name a substitute for `role`.
+
+    The order is that of asking. In a district, no community picks who approves, pays or audits it.
+    """
     if _is_top_area(path):
         return APPOINTERS
     if role in _ABOVE_COMMUNITY:

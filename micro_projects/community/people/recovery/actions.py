@@ -25,7 +25,10 @@ NOT_THE_OWNER = N_("未能核实是本人申请。")
 
 
 def vouch_for_request(by: Actor, token: str, check_number: str, now: datetime) -> bool:
-    """Return whether this second voucher made the tracking code (unseen by both) an activation code."""
+    """Vouch for a request.
+
+    Return whether this second voucher made the tracking code (unseen by both) an activation code.
+    """
     recovery = _get_recovery(by, token, now)
     request = recovery.request
     assert request.mac is not None and request.administrator_id is not None

@@ -66,7 +66,7 @@ def file_request(
     if code and request_queries.by_mac(activation_queries.mac(code)):
         return code
     require(
-        request_queries.count(place.id) < request_rules.MOST_WAITING,
+        request_queries.count_undecided(place.id) < request_rules.MOST_WAITING,
         request_rules.FULL,
         most=request_rules.MOST_WAITING,
     )
@@ -93,7 +93,10 @@ def file_request(
 
 
 def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
-    """The page also uses this to decide whether to offer the button."""
+    """Raise `Refused` unless `by` can confirm the request.
+
+    The page also uses this to decide whether to offer the button.
+    """
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)

@@ -243,7 +243,10 @@ def refuse_request(place: str, token: str) -> ResponseReturnValue:
 
 
 def _get_permitted_community(code: str) -> Place:
-    """The user must be allowed to decide its residents' account and correction requests."""
+    """Return the community with this code.
+
+    The user must be allowed to decide its residents' account and correction requests.
+    """
     community = place_queries.community(code)
     require(may(get_actor(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
     return community

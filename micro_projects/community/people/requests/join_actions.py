@@ -78,7 +78,10 @@ def keep_action(
     words: Mapping[str, str],
     now: datetime,
 ) -> None:
-    """Keep it once, until the decision, and unaudited: staff must not learn what an applicant wants."""
+    """Keep a support, comment or proposal until the application is decided.
+
+    Keep it once, until the decision, and unaudited: staff must not learn what an applicant wants.
+    """
     permit(by, "people.ask_counter", 0, "")
     wrapped = require_found(application.request.wrapped, rules.DECIDED)
     kept = join_queries.list_pending_actions(application.id)

@@ -85,7 +85,7 @@ def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRe
     return db.session.scalars(query.order_by(PersonRequest.id).limit(limit)).all()
 
 
-def count(place_id: int) -> int:
+def count_undecided(place_id: int) -> int:
     query = select(func.count()).where(PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None))
     return db.session.scalar(query) or 0
 

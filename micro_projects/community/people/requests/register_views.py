@@ -89,7 +89,7 @@ def _send_code(person_id: int, identity: Newcomer) -> ResponseReturnValue:
 
 
 def count_attempt(identity: str, address: str) -> None:
-    """Every attempt counts, right or wrong, to prevent enumeration."""
+    """Record an attempt to register. Every attempt counts, right or wrong, to prevent enumeration."""
     limits = {
         f"register|{address}": rules.TRIES,
         f"register-number|{identity}": rules.PER_NUMBER,
@@ -112,7 +112,10 @@ def _load_submitted_identity() -> Newcomer:
 @bp.route("/register/address", methods=["GET", "POST"])
 @allow("people.register")
 def register_address() -> ResponseReturnValue:
-    """The tracking code derives from the session's token, so a duplicate submission shows the same."""
+    """Ask for the user's address, and file a request with that community's staff.
+
+    The tracking code derives from the session's token, so a duplicate submission shows the same.
+    """
     secret = queries.vault().index("request-code", session.get(SAID, ""))
     code = base32.of_secret(secret, LENGTH)
     try:

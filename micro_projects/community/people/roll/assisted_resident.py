@@ -29,5 +29,8 @@ def helped(code: str | None) -> Hit | None:
 
 
 def require_assisted_resident(code: str | None) -> Hit | None:
-    """Return None without a code; refuse if they left the roll, lest the worker act as themselves."""
+    """Return the resident whom a submitted form assists.
+
+    Return None without a code; refuse if they left the roll, lest the worker act as themselves.
+    """
     return require_found(helped(code), NO_ENTRY) if code else None

@@ -185,7 +185,10 @@ class BatchedImport:
                     entry.removed_reason = LEFT
 
     def switched(self) -> None:
-        """Call this in the transaction that activates the entries; it refuses if another process took over."""
+        """Record that a large import's entries are now active.
+
+        Call this in the transaction that activates the entries; it refuses if another process took over.
+        """
         roll_import = db.session.get_one(RollImport, self.key)
         require(roll_import.worker == self.worker and roll_import.ended_at is None, TAKEN_OVER)
         db.session.flush()

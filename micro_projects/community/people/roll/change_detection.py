@@ -28,7 +28,10 @@ def get_last_audit_id() -> int:
 
 
 def is_unchanged(since: int) -> bool:
-    """`since` is an audit entry. The answer is conclusive only inside a write transaction."""
+    """Return whether no roll has changed.
+
+    `since` is an audit entry. The answer is conclusive only inside a write transaction.
+    """
     query = select(AuditEntry.id).where(AuditEntry.id > since, AuditEntry.act.in_(ACTS))
     return db.session.scalar(query.limit(1)) is None
 

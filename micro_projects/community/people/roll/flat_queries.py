@@ -28,7 +28,10 @@ class Namesake(NamedTuple):
 
 
 def find_namesakes(community_id: int, names: Collection[str]) -> dict[str, list[Namesake]]:
-    """Every name is a key. Spaces, case, width and traditional characters are ignored."""
+    """Return the community's residents of each name.
+
+    Every name is a key. Spaces, case, width and traditional characters are ignored.
+    """
     simplified = {simplify_name(name) for name in names}
     spellings = {*map(plain, names), *simplified, *chain(*map(list_traditional_spellings, simplified))}
     marks = {blind_index.mark(community_id, f"name:{spelling}") for spelling in spellings}

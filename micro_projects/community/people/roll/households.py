@@ -89,7 +89,10 @@ def other_grids(entry: RollEntry, household: str = "") -> list[str]:
 
 
 def _may_be_spelling_of(household: str) -> ColumnElement[bool]:
-    """Match on the last number only: earlier ones may be Chinese numerals, which `folded` compares."""
+    """Return the SQL condition that a household may be the same.
+
+    Match on the last number only: earlier ones may be Chinese numerals, which `folded` compares.
+    """
     numbers = re.findall("[0-9]+", folded(household))
     is_identical = RollEntry.household == household
     return is_identical | RollEntry.household.contains(numbers[-1]) if numbers else is_identical

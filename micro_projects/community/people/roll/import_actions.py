@@ -206,7 +206,10 @@ def _insert_secrets(records: Iterable[tuple[int, Newcomer | EncryptedCorrection]
 def _replace_secrets(
     records: Sequence[tuple[int, Newcomer | EncryptedCorrection]], now: datetime
 ) -> list[int]:
-    """Also cancel codes sent to replaced phone numbers; return the ids whose number changed."""
+    """Replace people's encrypted fields.
+
+    Also cancel codes sent to replaced phone numbers; return the ids whose number changed.
+    """
     phones = {
         id_: secret.index for id_, record in records for secret in record.secrets if secret.kind == "phone"
     }
@@ -264,7 +267,10 @@ def apply_corrections(by: Actor, place_id: int, mended: Sequence[EncryptedCorrec
 
 
 def _build_update_parameters(correction: EncryptedCorrection, names: Sequence[str]) -> dict[str, Any]:
-    """A blank in the file keeps the existing value, except that a blank household is stored."""
+    """Return the new values of a changed roll entry.
+
+    A blank in the file keeps the existing value, except that a blank household is stored.
+    """
     resident = correction.changed.was
     line = correction.changed.now.line
     values = {f"new_{name}": getattr(line, name) or getattr(resident, name) for name in names}

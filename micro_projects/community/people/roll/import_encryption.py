@@ -61,7 +61,10 @@ class IncomingResident:
 
 
 def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
-    """Residents on another community's roll are included only with `arrivals`."""
+    """Return the residents that a roll import adds.
+
+    Residents on another community's roll are included only with `arrivals`.
+    """
     incoming = []
     for imported in renewal.comparison.new:
         number = imported.number or b""
@@ -85,7 +88,10 @@ def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
 
 
 def newcomer(one: IncomingResident, key: Key | None = None) -> Newcomer:
-    """An existing person's ID and phone numbers are rewritten only if `key` is given."""
+    """Encrypt a resident's fields for insertion.
+
+    An existing person's ID and phone numbers are rewritten only if `key` is given.
+    """
     line = one.line
     person = one.person_id
     leaves = one.leaves
@@ -170,5 +176,8 @@ class PreparedImport:
 
 
 def prepare_import(renewal: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
-    """`leave` removes residents who are not in the file; `arrivals` transfers them from other rolls."""
+    """Encrypt everything that a roll import will write.
+
+    `leave` removes residents who are not in the file; `arrivals` transfers them from other rolls.
+    """
     return PreparedImport(renewal, newcomers(renewal, arrivals), encrypt_corrections(renewal), leave)

@@ -77,7 +77,10 @@ def _import_with_retries(
     preview_digest: str,
     chain: BatchedImport,
 ) -> PreparedImport:
-    """Retry up to `TRIES` times if the roll changes meanwhile, and return what was applied."""
+    """Compare, encrypt and write a roll import.
+
+    Retry up to `TRIES` times if the roll changes meanwhile, and return what was applied.
+    """
     attempts = 0
     while True:
         renewal = compare()

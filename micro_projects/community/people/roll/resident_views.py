@@ -41,7 +41,10 @@ _REMOVAL = N_("%(name)s（%(household)s）将被移出名册，此后无法以�
 @bp.post("/c/<place>/roll/find")
 @allow("people.roll")
 def find_on_roll(place: str) -> ResponseReturnValue:
-    """This is a POST, so that the query stays out of URLs and logs."""
+    """Search the roll, and redirect if there is one match.
+
+    This is a POST, so that the query stays out of URLs and logs.
+    """
     community = get_managed_community(place)
     search_text = text.clean_line(request.form.get("q", ""))[:80]
     result = search.search(community.id, search_text)

@@ -101,7 +101,10 @@ def _get_client() -> Any:
 
 
 def _call_provider[T](call: Callable[[], T]) -> T:
-    """Turn provider and protocol errors into `Refused` (502)."""
+    """Return the result of `call` to the single sign-on provider.
+
+    Turn provider and protocol errors into `Refused` (502).
+    """
     from authlib.common.errors import AuthlibBaseError
     from joserfc.errors import JoseError
     from requests import RequestException
@@ -120,7 +123,10 @@ def _require_valid_response(condition: object, cause: str) -> None:
 
 
 def _describe_error(error: Exception) -> str:
-    """Omit free text: it can quote tokens and personal data, or come from the callback's query."""
+    """Return an error's type with its code or status.
+
+    Omit free text: it can quote tokens and personal data, or come from the callback's query.
+    """
     details = (
         getattr(error, "error", None),
         getattr(error, "claim", None),

@@ -57,7 +57,7 @@ def end_own_sign_ins(by: Actor, epoch: int, now: datetime) -> Account:
 
 
 def set_first_password(by: Actor, epoch: int, login: str, password_hash: str, now: datetime) -> Account:
-    """This also ends the account's sign-ins."""
+    """Set the login and password of the actor's account. This also ends the account's sign-ins."""
     permit(by, "people.change_password", 0, "")
     account = _load_own_account(by, epoch)
     require(account.password_hash == resident_rules.NO_PASSWORD, resident_rules.HAS_PASSWORD)
@@ -70,7 +70,10 @@ def set_first_password(by: Actor, epoch: int, login: str, password_hash: str, no
 
 
 def _load_own_account(by: Actor, epoch: int) -> Account:
-    """Refuse if the sign-in ended while waiting for the lock, or a thief could outlast a recovery."""
+    """Return the actor's account.
+
+    Refuse if the sign-in ended while waiting for the lock, or a thief could outlast a recovery.
+    """
     account = db.session.get_one(Account, by.id)
     require(account.epoch == epoch, NOT_ALLOWED)
     return account

@@ -60,7 +60,10 @@ def sign_in_resident(account: Account, now: datetime, *, shown_policy: str = "",
 
 
 def remember_resident(account: Account, now: datetime, *, shown_policy: str = "", claimed: str = "") -> bool:
-    """Return whether the phone had room. Call this outside a transaction, and redirect afterwards."""
+    """Add a confirmed resident to this phone.
+
+    Return whether the phone had room. Call this outside a transaction, and redirect afterwards.
+    """
     if not current_user.is_authenticated:
         with suppress(Refused):
             sign_in_resident(account, now, shown_policy=shown_policy, claimed=claimed)

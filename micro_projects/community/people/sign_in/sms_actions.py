@@ -92,7 +92,10 @@ def redeem_code(
 
 
 def _find_access(person_id: int, now: datetime) -> Account | Activation | None:
-    """A phone alone never opens a role holder's account, nor does a newly changed number."""
+    """Return what holding the person's phone gives access to.
+
+    A phone alone never opens a role holder's account, nor does a newly changed number.
+    """
     account = db.session.get(Account, person_id)
     if account is not None and account.closed_at:
         return None

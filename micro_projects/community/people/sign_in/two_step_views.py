@@ -237,7 +237,7 @@ def _get_pending_account() -> Account | None:
 
 
 def _verify_code(person_id: int, code: str) -> int:
-    """Return the Unix time. A wrong code is recorded and rate-limited."""
+    """Verify a two-step code. Return the Unix time. A wrong code is recorded and rate-limited."""
     get_security_notes().tried_accounts = [person_id]
     key = queries.vault().index("attempt", f"code|{person_id}")
     with begin_attempt() as at:

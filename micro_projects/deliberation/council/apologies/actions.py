@@ -24,7 +24,10 @@ BEFORE = ("convened", "checking_in")
 
 @in_session
 def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datetime) -> None:
-    """Before a session opens, members may excuse themselves, and the chair may excuse any member."""
+    """Record that members cannot attend.
+
+    Before a session opens, members may excuse themselves, and the chair may excuse any member.
+    """
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may_excuse(by, session, people)
     session_state = state.load_session_state(session)

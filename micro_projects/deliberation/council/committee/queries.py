@@ -129,7 +129,10 @@ def unreported(place_id: int) -> Sequence[CouncilSession]:
 
 
 def _is_deciding_motion() -> ColumnElement[bool]:
-    """Match a main, defer or refer motion that was decided, referred or voided."""
+    """Return the SQL condition that a motion disposed of its item.
+
+    Match a main, defer or refer motion that was decided, referred or voided.
+    """
     ended = Motion.state.in_(("carried", "lost", "to_office", "granted", "denied", "voided"))
     return Motion.kind.in_(("main", "defer", "refer")) & ended
 

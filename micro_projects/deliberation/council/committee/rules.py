@@ -81,7 +81,10 @@ NO_DRAFT = Refusal("committee_no_draft", N_("没有待表决的草案。"), N_("
 
 
 def may_decide(purposes: Collection[str], limit: Money, purpose: str, amount: Money | None) -> bool:
-    """The purpose must be delegated, and the absolute amount, if any, within `limit`."""
+    """Return whether a standing committee may decide a motion.
+
+    The purpose must be delegated, and the absolute amount, if any, within `limit`.
+    """
     within = amount is None or abs(amount.fen) <= limit.fen
     return purpose in MAY and purpose in purposes and within
 

@@ -258,7 +258,10 @@ def _split_agenda(
 def add_items(
     session: CouncilSession, due: Sequence[DueMotion], topics: Sequence[str], now: datetime, after: int = 0
 ) -> list[AgendaItem]:
-    """Number the items from `after` + 1, record their papers' hashes and notify the authors."""
+    """Append motions and free topics to the agenda.
+
+    Number the items from `after` + 1, record their papers' hashes and notify the authors.
+    """
     purposes = [(motion.purpose, motion.due.subject.id) for motion in due] + [
         (rules.FREE, None) for _ in topics
     ]

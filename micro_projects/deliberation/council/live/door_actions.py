@@ -18,7 +18,7 @@ from micro_projects.web.access import permit
 
 @in_session
 def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetime) -> None:
-    """`scan` must be the member's own recent scan token."""
+    """Check a member in as present in person. `scan` must be the member's own recent scan token."""
     permit(by, "session.check_in_at_door", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_CHECKING_IN)
     require(

@@ -52,7 +52,7 @@ def recall_until(hall: SessionState) -> datetime | None:
 
 
 def _find_last_decided_number(session_state: SessionState) -> int | None:
-    """That item's result is displayed until the next item opens."""
+    """Return the number of the agenda item decided last. That item's result is displayed until the next item opens."""
     decided = [item for item in session_state.items if item.state == "decided"]
     return max(decided, key=lambda item: (item.state_since, item.number)).number if decided else None
 

@@ -64,7 +64,10 @@ class LiveSnapshot:
         return f"{self.tag}-{language()}"
 
     def html(self, view: str) -> Markup:
-        """`view` is `wall` or `phone`. The HTML is cached per language and shared by all viewers."""
+        """Render the meeting's live state.
+
+        `view` is `wall` or `phone`. The HTML is cached per language and shared by all viewers.
+        """
         key = (view, language())
         if key not in self.drawn:
             template = current_app.jinja_env.get_template(VIEWS[view])

@@ -33,7 +33,10 @@ def in_session[**P, T](action: Callable[P, T]) -> Callable[P, T]:
 
     @wraps(action)
     def run_and_settle(*args: P.args, **kwargs: P.kwargs) -> T:
-        """A batch of commands defers the settling to its end."""
+        """Run the command, then update the quorum, speeches and live view.
+
+        A batch of commands defers the settling to its end.
+        """
         result = action(*args, **kwargs)
         if not _is_batching.get():
             bound = signature.bind(*args, **kwargs).arguments

@@ -91,7 +91,10 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
 
 
 def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now: datetime) -> None:
-    """The paper is already signed, so `chair` and its confirmer `by` stand in for the drawn signers."""
+    """Draft and finalise the minutes of a confirmed paper record.
+
+    The paper is already signed, so `chair` and its confirmer `by` stand in for the drawn signers.
+    """
     minutes = _store_draft(chair, state.load_session_state(session), now)
     _add_signer(minutes, by.id, "member")
     text_hash = hash_minutes(minutes, [])
@@ -178,7 +181,10 @@ def _prepare_signer_draw(
 
 
 def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime) -> bool:
-    """Return whether the signers were drawn, which happens once a second person enters the same seed."""
+    """Enter the public number for drawing the signers.
+
+    Return whether the signers were drawn, which happens once a second person enters the same seed.
+    """
     permit(by, "minutes.enter_number", session.place_id, session.path)
     minutes = minutes_of(session)
     draw = require_found(
@@ -217,7 +223,10 @@ def minutes_of(session: CouncilSession) -> Minutes:
 
 
 def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: datetime) -> Suggestion:
-    """`text` is the whole corrected paragraph, in Chinese. Members need not have attended."""
+    """Propose a correction to draft minutes.
+
+    `text` is the whole corrected paragraph, in Chinese. Members need not have attended.
+    """
     permit(by, "minutes.suggest", session.place_id, session.path)
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
@@ -257,7 +266,7 @@ def may_suggest(who: Actor, session: CouncilSession) -> bool:
 def decide_suggestion(
     by: Actor, session: CouncilSession, number: int, accept: bool, note: str, now: datetime
 ) -> None:
-    """A rejection requires a note; the draft is never altered."""
+    """Accept or reject a proposed correction. A rejection requires a note; the draft is never altered."""
     permit(by, "minutes.decide_suggestion", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
     row = next(

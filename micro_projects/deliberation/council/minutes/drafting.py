@@ -27,7 +27,10 @@ def correction(text: str, name: str) -> Sentence:
 
 
 def draft(record: Record) -> list[Paragraph]:
-    """The paragraphs cover time and venue, attendance, arrivals and departures, items, and closing."""
+    """Return the paragraphs of the minutes.
+
+    The paragraphs cover time and venue, attendance, arrivals and departures, items, and closing.
+    """
     return [paragraph for paragraph in draft_with_gaps(record) if paragraph]
 
 

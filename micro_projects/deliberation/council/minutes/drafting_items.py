@@ -46,7 +46,10 @@ def _list_motions(record: Record, item: AgendaItem) -> list[Motion]:
 def _choose_postponement_message(
     record: Record, item: AgendaItem, motions: list[Motion], discussion: list[Sentence]
 ) -> str:
-    """`discussion` holds the sentences on the item's discussion."""
+    """Return the minutes' sentence on why an item was postponed.
+
+    `discussion` holds the sentences on the item's discussion.
+    """
     session_state = record.hall
     if session_state.overtaken(item):
         return sentence_templates.OVERTAKEN
@@ -110,7 +113,10 @@ def _strip_final_punctuation(text: str) -> str:
 
 
 def _describe_discussion(record: Record, item: AgendaItem) -> list[Sentence]:
-    """Consecutive ordinary speakers share one sentence. A paper record has the main reasons instead."""
+    """Return sentences that name an item's speakers.
+
+    Consecutive ordinary speakers share one sentence. A paper record has the main reasons instead.
+    """
     if record.paper and (grounds := record.paper.proceedings.get_grounds(item.number)):
         return [build_message(sentence_templates.MAIN_REASONS, said=_strip_final_punctuation(grounds))]
     ordered = sorted(

@@ -129,7 +129,10 @@ def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any
 
 
 def _count_accepted(corrections: list[queries.Correction]) -> int:
-    """The count serves as the signed text's version, since nothing else changes it."""
+    """Count the accepted corrections to the minutes.
+
+    The count serves as the signed text's version, since nothing else changes it.
+    """
     return sum(correction.row.state == "accepted" for correction in corrections)
 
 

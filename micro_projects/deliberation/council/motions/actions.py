@@ -81,7 +81,10 @@ def put_recusal(
     challenge: OpenChallenge,
     now: datetime,
 ) -> None:
-    """The motion on a challenged member's recusal is voted on before the item's other motions."""
+    """Create the motion on whether a member must be recused.
+
+    The motion on a challenged member's recusal is voted on before the item's other motions.
+    """
     text = build_message(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
     motion = new_motion(
         session,
@@ -284,7 +287,10 @@ def _require_participant(
 
 
 def _get_acting_member_id(by: Actor, session_state: SessionState, on_behalf_of: int | None) -> int:
-    """The chair may act for a member who is present, but not for one who attends online."""
+    """Return the id of `by`, or of the member for whom the chair acts.
+
+    The chair may act for a member who is present, but not for one who attends online.
+    """
     person = by.id if on_behalf_of is None else on_behalf_of
     require(person in session_state.here, refusals.NOT_HERE)
     if person != by.id:
@@ -337,7 +343,10 @@ def second(
 def withdraw(
     by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, mover_id: int | None = None
 ) -> None:
-    """Pending amendments lapse, but the chair cannot use this to stop a visible vote on one of them."""
+    """Withdraw a motion for its mover.
+
+    Pending amendments lapse, but the chair cannot use this to stop a visible vote on one of them.
+    """
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = state.load_session_state(session)
@@ -409,7 +418,10 @@ def divide(
 
 @in_session
 def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
-    """Ask before the vote is called; the chair sees who asked and decides."""
+    """Record a member's request for a secret vote.
+
+    Ask before the vote is called; the chair sees who asked and decides.
+    """
     permit(by, "motion.ask_secret", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     _require_participant(by, session, item, None)

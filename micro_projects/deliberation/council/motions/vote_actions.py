@@ -290,7 +290,7 @@ def _require_voting_complete(
 
 
 def _count_votes(session_state: SessionState, motion: Motion) -> Counter[str]:
-    """For a secret vote, this irreversibly opens the ballots."""
+    """Return the number of votes for each choice. For a secret vote, this irreversibly opens the ballots."""
     if motion.form == "secret":
         return secret_vote_actions.open_ballots(session_state, motion)
     if motion.form == "roll_call":

@@ -17,7 +17,10 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 
 
 def take_back_vote(hall: SessionState, person_id: int, now: datetime) -> None:
-    """Nobody can find one ballot in the box, so a secret vote in which they voted is called off."""
+    """Remove a member's vote from the vote in progress.
+
+    Nobody can find one ballot in the box, so a secret vote in which they voted is called off.
+    """
     motion = hall.voting
     if motion is None or motion.state != "voting":
         return

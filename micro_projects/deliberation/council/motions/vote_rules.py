@@ -61,7 +61,10 @@ def rank(kind: str, part: str) -> tuple[int, tuple[int, ...], int]:
 def next_in_roll_call(
     order: Sequence[int], answered: Collection[int], passes: Mapping[int, int]
 ) -> int | None:
-    """`passes` counts unanswered calls; those members are called once more at the end."""
+    """Return the id of the member to call next, or None.
+
+    `passes` counts unanswered calls; those members are called once more at the end.
+    """
     silent = [
         person_id for person_id in order if person_id not in answered and passes.get(person_id, 0) < CALLS
     ]

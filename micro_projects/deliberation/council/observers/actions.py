@@ -48,7 +48,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
 
 
 def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str = "") -> None:
-    """A freed seat goes to the first person on the waiting list, who is notified."""
+    """Cancel an observer's sign-up. A freed seat goes to the first person on the waiting list, who is notified."""
     permit(by, "observer.cancel", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     person = _get_observer_id(by, session, entry_code)

@@ -38,7 +38,10 @@ def enter_record(
     scan_id: int,
     now: datetime,
 ) -> PaperRecord:
-    """The record supersedes any earlier one, and has no effect until it is confirmed."""
+    """Store a meeting's paper record, and ask the members to check it.
+
+    The record supersedes any earlier one, and has no effect until it is confirmed.
+    """
     permit(by, "session.enter_record", session.place_id, session.path)
     if late_entry.has_lapsed(session):
         late_entry.resume(by, session, now)

@@ -12,5 +12,8 @@ SHARE_OF_MEMBERS = 5
 
 
 def needed(by: str, members: int, residents_require: int) -> int:
-    """Members need a fifth, rounded up, and residents `residents_require`; the minimum is one."""
+    """Return how many signatures a petition for a meeting needs.
+
+    Members need a fifth, rounded up, and residents `residents_require`; the minimum is one.
+    """
     return max(1, -(-members // SHARE_OF_MEMBERS) if by == MEMBERS else residents_require)

@@ -179,7 +179,10 @@ def record_recusal(
     *,
     ground: str = "",
 ) -> None:
-    """Also remove a vote in progress, and moot open challenges unless the recusal results from one."""
+    """Store a member's recusal from an item.
+
+    Also remove a vote in progress, and moot open challenges unless the recusal results from one.
+    """
     if hall.voting is not None and hall.voting.item_id == item.id:
         take_back_vote(hall, person_id, now)
     db.session.add(
@@ -257,7 +260,10 @@ def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
 
 
 def _close_challenge(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
-    """`act` is `carry`, `lose` or `settle`; the person who filed the request is notified."""
+    """Close a request for a member's recusal.
+
+    `act` is `carry`, `lose` or `settle`; the person who filed the request is notified.
+    """
     item = db.session.get_one(AgendaItem, challenge.item_id)
     session = db.session.get_one(CouncilSession, item.session_id)
     audit_trail.apply_transition(

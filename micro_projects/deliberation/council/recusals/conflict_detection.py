@@ -78,7 +78,10 @@ def close_to(place_id: int, people_: Collection[int], on: date) -> set[int]:
 
 
 def _find_related_people(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
-    """`pairs` are (person, relative or housemate); the parties themselves are left out."""
+    """Return the ids of the people tied to one of `parties`.
+
+    `pairs` are (person, relative or housemate); the parties themselves are left out.
+    """
     return {other for person_id, other in pairs if person_id in parties and other not in parties}
 
 

@@ -91,7 +91,10 @@ def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
 
 
 def put_on_map(by: Actor, place: Place, interest_id: int, at: Location, now: datetime) -> None:
-    """The property's location is encrypted with the member's key and used only to measure distances."""
+    """Store where a member's declared property is.
+
+    The property's location is encrypted with the member's key and used only to measure distances.
+    """
     permit(by, "council.declare_interests", place.id, place.path)
     row = interest_queries.get_own_interest(place.id, by.id, interest_id)
     require(row.kind == "property", interest_rules.NO_INTEREST)

@@ -91,7 +91,10 @@ def is_near(a: Location | None, b: Location | None, within: int) -> bool:
 
 
 def ground_of(kind: str, ground: str) -> str:
-    """Contractors count for a project, so `author` becomes `party_or_tied` and `kin` `kin_party`."""
+    """Adapt the code of a recusal ground to the subject's kind.
+
+    Contractors count for a project, so `author` becomes `party_or_tied` and `kin` `kin_party`.
+    """
     if ground == "author":
         return {"proposal": "author", "project": "party_or_tied"}.get(kind, "interested")
     variant = f"{ground}_party"

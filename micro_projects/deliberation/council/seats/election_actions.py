@@ -189,7 +189,7 @@ def _validate_candidates(place: Place, seat: CouncilSeat, logins: Sequence[str],
     return person_ids
 
 
-def count(
+def enter_result(
     by: Actor,
     place: Place,
     row: ByElection,
@@ -201,7 +201,10 @@ def count(
     *,
     happened_on: date | None = None,
 ) -> bool:
-    """Return False if nobody wins, voiding it. `votes` is by candidate number; a draw uses `number`."""
+    """Enter a by-election's result and find its winner.
+
+    Return False if nobody wins, voiding it. `votes` is by candidate number; a draw uses `number`.
+    """
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
     require(row.state == "announced", seat_rules.NOT_ITS_TURN)

@@ -169,7 +169,10 @@ def _get_latest_by_election(place: Place, number: int) -> ByElection:
 
 
 def _read_votes() -> dict[int, int]:
-    """Refuse an unreadable value: treating it as zero could elect the wrong candidate."""
+    """Parse the submitted votes, by candidate number.
+
+    Refuse an unreadable value: treating it as zero could elect the wrong candidate.
+    """
     return {
         candidate: require_found(parse_typed_integer(value), seat_rules.VOTES_UNREAD, number=candidate)
         for name, value in request.form.items()
@@ -185,7 +188,7 @@ def count(place: str, number: int) -> ResponseReturnValue:
     form = Count()
     return handle_form(
         form,
-        lambda at: election_actions.count(
+        lambda at: election_actions.enter_result(
             get_actor(),
             community,
             _get_latest_by_election(community, number),

@@ -124,7 +124,10 @@ def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int
 def vote_by_slip(
     by: Actor, session: CouncilSession, motion: Motion, code: str, choice: str, now: datetime
 ) -> None:
-    """`by` is always anonymous, whoever is signed in on the shared tablet; `code` works only once."""
+    """Cast the secret ballot of the member who holds `code`.
+
+    `by` is always anonymous, whoever is signed in on the shared tablet; `code` works only once.
+    """
     permit(by, "motion.vote_by_slip", session.place_id, session.path)
     session_state = state.load_session_state(session)
     _require_secret(session_state, motion)

@@ -166,7 +166,10 @@ def record_presence(
 
 @in_session
 def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> None:
-    """Leaving removes a vote in progress, so the chair cannot do it for a member who has cast one."""
+    """Record that a member has left the meeting.
+
+    Leaving removes a vote in progress, so the chair cannot do it for a member who has cast one.
+    """
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
@@ -254,7 +257,10 @@ def mark_opened(by: Actor, hall: SessionState, opened_at: datetime, now: datetim
 def note_count(
     session: CouncilSession, occasion: str, count: rules.Count, now: datetime, motion_id: int | None = None
 ) -> None:
-    """`occasion` is `opening`, `call` or `declaration` (of a vote), or `closing`."""
+    """Record a head count against the quorum.
+
+    `occasion` is `opening`, `call` or `declaration` (of a vote), or `closing`.
+    """
     db.session.add(
         QuorumCheck(session_id=session.id, occasion=occasion, motion_id=motion_id, at=now, **count._asdict())
     )
@@ -283,7 +289,10 @@ def postpone_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime
 
 @in_session
 def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
-    """Postpone remaining items and draft the minutes; return False if adjourned for lack of a quorum."""
+    """Close the meeting.
+
+    Postpone remaining items and draft the minutes; return False if adjourned for lack of a quorum.
+    """
     permit(by, "session.close", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = state.load_session_state(session)

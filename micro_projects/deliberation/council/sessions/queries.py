@@ -101,7 +101,10 @@ def session_and_place(code: str) -> tuple[CouncilSession, Place]:
 
 
 def sessions(place_id: int, before: int, limit: int) -> Sequence[CouncilSession]:
-    """Return them newest first; `before` is a cursor id, or 0 for the first page."""
+    """Return a page of a community's meetings.
+
+    Return them newest first; `before` is a cursor id, or 0 for the first page.
+    """
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id)
     if before:

@@ -174,7 +174,10 @@ class Count(NamedTuple):
 
 
 def head_count(present: int, base: int, share: Fraction, *, third: bool) -> Count:
-    """The quorum is `share` of `base`, rounded up, or over half if `third` (after two without one)."""
+    """Return a head count with the quorum that it needs.
+
+    The quorum is `share` of `base`, rounded up, or over half if `third` (after two without one).
+    """
     return Count(present, base, base // 2 + 1 if third else ceil(share * base))
 
 
@@ -199,7 +202,10 @@ def called_in_time(now: datetime, starts_at: datetime, days: int) -> bool:
 
 
 def may_call_third(newest_first: list[bool]) -> bool:
-    """Each flag in `newest_first` is True for a session without a quorum; the last two must be."""
+    """Return whether an officer may convene a third meeting.
+
+    Each flag in `newest_first` is True for a session without a quorum; the last two must be.
+    """
     return len(newest_first) >= 2 and all(newest_first[:2])
 
 

@@ -150,7 +150,7 @@ class SessionState:
         return excluded
 
     def count(self, item: AgendaItem | None = None, motion: Motion | None = None) -> Count:
-        """Return (present, total, needed); for an item or motion, recused members are left out."""
+        """Return the head count for the quorum. For an item or motion, recused members are left out."""
         excluded = self.aside(item, motion)
         return rules.head_count(
             len(self.here.keys() - excluded),
@@ -428,7 +428,10 @@ def _select_voting_data(session_id: int) -> CompoundSelect[*tuple[Any, ...]]:
 
 
 def _select_apologies(session_id: int) -> Select[*tuple[Any, ...]]:
-    """The rows are padded to the columns of the union that also loads the votes."""
+    """Select a meeting's apologies for absence.
+
+    The rows are padded to the columns of the union that also loads the votes.
+    """
     return (
         select(literal("apology"), literal(0), Apology.person_id, Person.public_name)
         .add_columns(literal(""), literal(0), literal(0))

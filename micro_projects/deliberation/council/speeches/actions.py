@@ -79,7 +79,10 @@ def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: date
 
 @in_session
 def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: datetime) -> None:
-    """Going out of order needs a public `reason`. A point of order pauses the speech it interrupts."""
+    """Give the floor to a waiting request.
+
+    Going out of order needs a public `reason`. A point of order pauses the speech it interrupts.
+    """
     permit(by, "speech.give", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     require(speech.given_at is None and speech.withdrawn_at is None, live_refusals.SPEECH_OVER)
@@ -106,7 +109,10 @@ def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: d
 
 @in_session
 def end(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
-    """Only the member who raised a point of order can end it this way; the chair uses `rule_on`."""
+    """End a speech, as the speaker or the chair.
+
+    Only the member who raised a point of order can end it this way; the chair uses `rule_on`.
+    """
     permit(by, "speech.end", session.place_id, session.path)
     require(by.id == speech.person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)

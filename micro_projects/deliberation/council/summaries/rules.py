@@ -73,7 +73,10 @@ def compute_discussion_end(
 def find_wait(
     ends_at: datetime, asked_at: datetime | None, offered_at: datetime | None, now: datetime
 ) -> str:
-    """Questions and offers after `ends_at` delay nothing, or one person could stall the summary."""
+    """Return what an assessed proposal still waits for.
+
+    Questions and offers after `ends_at` delay nothing, or one person could stall the summary.
+    """
     if now < ends_at:
         return "running"
     if asked_at and asked_at < ends_at:

@@ -194,7 +194,10 @@ def _store_offer(
 def answer_merge(
     by: Actor, offer: Merge, proposal: Proposal, agreed: bool, now: datetime, *, reason: str = ""
 ) -> None:
-    """The last agreement performs the merge. Declining requires a reason and ends the offer."""
+    """Record an author's answer to a merge offer.
+
+    The last agreement performs the merge. Declining requires a reason and ends the offer.
+    """
     permit(by, "deliberation.answer_merge", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(offer.outcome == "open", rules.MERGE_CLOSED)

@@ -40,7 +40,10 @@ def comment(
     entry: RollEntry | None = None,
     photo: StoredUpload | None = None,
 ) -> Comment:
-    """A community worker passes a resident's roll `entry` to post on their behalf."""
+    """Post a comment on a proposal, and notify its authors.
+
+    A community worker passes a resident's roll `entry` to post on their behalf.
+    """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(stance in comment_rules.STANCES, rules.UNKNOWN_CHOICE)
     row = _store_comment(by, proposal, stance, parent=None, text=words, now=now, entry=entry)
@@ -67,7 +70,10 @@ def reply(
 def revise(
     by: Actor, proposal: Proposal, comment: Comment, words: str, now: datetime, *, correcting: bool
 ) -> CommentText:
-    """After ten minutes, a new edition is marked as a correction, which `correcting` must confirm."""
+    """Store a new edition of the user's own comment.
+
+    After ten minutes, a new edition is marked as a correction, which `correcting` must confirm.
+    """
     permit(by, "deliberation.revise", proposal.place_id, proposal.path)
     require(comment.proposal_id == proposal.id, comment_rules.NO_COMMENT)
     require(by.person_id == comment.author_id, comment_rules.NOT_OWN)

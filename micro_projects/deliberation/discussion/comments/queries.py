@@ -29,7 +29,10 @@ REPLIES_SHOWN = 10
 
 @dataclass(frozen=True, slots=True)
 class DisplayedComment:
-    """`texts` holds the editions, oldest first, and is empty if they are hidden from the viewer."""
+    """A comment or reply, ready to show.
+
+    `texts` holds the editions, oldest first, and is empty if they are hidden from the viewer.
+    """
 
     comment: Comment
     name: str
@@ -144,7 +147,7 @@ def _select_first_replies(ids: Sequence[int]) -> Executable:
 def _assemble_threads(
     roots: Sequence[tuple[Comment, str, int]], replies: Sequence[tuple[Comment, str]], viewer: int | None
 ) -> list[DisplayedComment]:
-    """Hidden text is included only if `viewer` wrote it."""
+    """Group comments and their replies into threads. Hidden text is included only if `viewer` wrote it."""
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
     statuses = moderation_queries.load_moderation_status({"comment": ids})
     texts: dict[int, list[CommentText]] = {comment_id: [] for comment_id in ids}

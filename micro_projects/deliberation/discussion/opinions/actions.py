@@ -120,7 +120,10 @@ def commission_quotation(
     now: datetime,
     happened_on: date | None = None,
 ) -> Opinion:
-    """The council's quotation serves as the price opinion when the officer's are overdue (P7)."""
+    """Record and publish a quotation that the council commissioned.
+
+    The council's quotation serves as the price opinion when the officer's are overdue (P7).
+    """
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
     _require_may_give_opinion(by, proposal, "price")
     require(proposal.simplified or rules.may_speak(proposal.state), rules.NOT_DELIBERATING)

@@ -15,7 +15,10 @@ from micro_projects.kernel.money import Money
 
 
 class Opinion(ReadInCouncil, CorrectedInPlace, Base):
-    """A later opinion of the same kind supersedes it; a new proposal version needs new opinions."""
+    """One opinion on a proposal version.
+
+    A later opinion of the same kind supersedes it; a new proposal version needs new opinions.
+    """
 
     __tablename__ = "opinion"
     __table_args__ = (

@@ -17,7 +17,10 @@ ALT = "照片"  # zh only
 def attach_photo(
     by: Actor, proposal: Proposal, kind: str, said_id: int, photo: StoredUpload | None, now: datetime
 ) -> None:
-    """The alt text is generic, so that no copy of the post's text survives if it is hidden."""
+    """Attach a photo, if given, to a comment or question.
+
+    The alt text is generic, so that no copy of the post's text survives if it is hidden.
+    """
     if photo is None:
         return
     file = attach_file(by, photo, proposal.ref, proposal.place_id, proposal.path, ALT, now, public=False)

@@ -11,7 +11,10 @@ from micro_projects.extensions import Base
 
 
 class ContributionPhoto(Base):
-    """The file is private and served by `views.py`, so that hiding the post applies to it."""
+    """The photo of a comment or question.
+
+    The file is private and served by `views.py`, so that hiding the post applies to it.
+    """
 
     __tablename__ = "said_photo"
     __table_args__ = (CheckConstraint("kind IN ('comment','question')", name="kind"),)

@@ -69,7 +69,10 @@ def ask(
     entry: RollEntry | None = None,
     photo: StoredUpload | None = None,
 ) -> Question:
-    """A community worker passes a resident's roll `entry` to ask on their behalf."""
+    """Post a public question, and notify those who must answer.
+
+    A community worker passes a resident's roll `entry` to ask on their behalf.
+    """
     permit(by, "deliberation.ask", proposal.place_id, proposal.path)
     cycle = proposal_queries.cycle_of(proposal)
     require(may_ask(proposal, cycle), rules.NOT_DELIBERATING)
@@ -138,7 +141,7 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
 
 
 def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
-    """A community worker may answer for the author."""
+    """Return whether `by` may answer a question put to `to_role`. A community worker may answer for the author."""
     if to_role == question_rules.AUTHOR:
         return authorship.is_author(by, proposal) or is_worker(by, proposal.path)
     return by.holds(frozenset({to_role}), proposal.path)

@@ -28,7 +28,10 @@ from micro_projects.web.access import permit
 def write(
     by: Actor, proposal: Proposal, side: str, words: str, now: datetime, *, entry: RollEntry | None = None
 ) -> Argument:
-    """A community worker passes a resident's roll `entry` to write on their behalf."""
+    """Add an argument for or against a proposal.
+
+    A community worker passes a resident's roll `entry` to write on their behalf.
+    """
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(discussion_rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     resident_id = get_author_id(by, proposal, entry)
@@ -71,7 +74,7 @@ def _add_argument(
     comment: Comment | None,
     now: datetime,
 ) -> Argument:
-    """The argument is either newly written or taken from `comment`."""
+    """Validate, store and rank an argument. The argument is either newly written or taken from `comment`."""
     require(side in rules.SIDES, rules.UNKNOWN_SIDE)
     require(argument_text, rules.EMPTY)
     require(len(argument_text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)

@@ -83,7 +83,10 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[RankedArgume
 
 
 def report_tokens(rows: Sequence[RankedArgument]) -> dict[int, str]:
-    """A quoted argument uses its comment's token, so that both are hidden together."""
+    """Return the token for reporting each argument, by id.
+
+    A quoted argument uses its comment's token, so that both are hidden together.
+    """
     sources = {
         arg.id: ("comment", arg.comment_id) if arg.comment_id else ("argument", arg.id) for arg, *_ in rows
     }
@@ -200,7 +203,7 @@ def marks(proposal_id: int, grouped: ResidentGrouping) -> dict[int, list[Marks]]
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def count_by_group(entries: str | None) -> Counter[object]:
-        """The raters are given as space-separated roll entry ids."""
+        """Count an argument's raters in each group. The raters are given as space-separated roll entry ids."""
         return Counter(map(group_of, (entries or "").split(), repeat(default_group)))
 
     rater_ids = func.aggregate_strings(

@@ -108,7 +108,10 @@ def typical(table: Counts) -> list[list[TypicalStatement]]:
 
 
 def _find_typical_statements(table: Counts, group: int) -> list[TypicalStatement]:
-    """Put agreements first. If none is statistically significant, return the best candidate, if any."""
+    """Return the statements that best distinguish a group.
+
+    Put agreements first. If none is statistically significant, return the best candidate, if any.
+    """
     others = table.sum(axis=0) - table[group]
     significant = []
     best = None
@@ -136,7 +139,10 @@ def _find_typical_statements(table: Counts, group: int) -> list[TypicalStatement
 
 
 def spread(table: Counts) -> list[float]:
-    """Divisiveness is the gap between the groups' highest and lowest smoothed share of agreement."""
+    """Return how divisive each statement is.
+
+    Divisiveness is the gap between the groups' highest and lowest smoothed share of agreement.
+    """
     shares = (table[:, :, AGREED] + 1) / (table.sum(axis=2) + 2)
     return [float(x) for x in shares.max(axis=0) - shares.min(axis=0)] if len(table) else []
 

@@ -42,7 +42,10 @@ def load_open_answers(conversation_id: int) -> Answers:
 
 
 def load_answers_except_latest(conversation_id: int, few: int) -> Answers:
-    """Omit the `few` latest participants, so that comparing with the final result exposes nobody."""
+    """Return an open survey's answer matrix.
+
+    Omit the `few` latest participants, so that comparing with the final result exposes nobody.
+    """
     answers = load_open_answers(conversation_id)  # read first, so that concurrent newcomers are left out too
     latest_people = (
         select(func.coalesce(AuditEntry.on_behalf_of, AuditEntry.person_id))

@@ -166,7 +166,10 @@ def _build_acceptance_release(scope: DatasetScope, history: ProjectHistory, entr
 def _build_stage_change_release(
     scope: DatasetScope, history: ProjectHistory, entry: Disclosure
 ) -> Json | None:
-    """OCDS cannot remove documents, so voided acceptance notices lose their type and state why."""
+    """Return the release for a voided acceptance or an ended contract, or None.
+
+    OCDS cannot remove documents, so voided acceptance notices lose their type and state why.
+    """
     if history.contract is None or history.version == Version.V0_1 or not voids_acceptance(entry):
         return ended(scope, history, entry)
     recent_entries = takewhile(lambda earlier: not voids_acceptance(earlier), reversed(history.seen[:-1]))

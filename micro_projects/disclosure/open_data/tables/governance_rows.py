@@ -163,7 +163,10 @@ _CLOSES = ("round.extended", "round.opened")
 
 
 def _build_result_columns(data: Dataset, code: str, round_entries: dict[str, Disclosure]) -> Row:
-    """The columns are empty until the round closes; `round_entries` holds its log entries by kind."""
+    """Return a round's turnout and result.
+
+    The columns are empty until the round closes; `round_entries` holds its log entries by kind.
+    """
     if "round.closed" not in round_entries:
         return {}
     row = {

@@ -276,7 +276,7 @@ def _apply_contractor_replacement(history: ProjectHistory, entry: Disclosure) ->
 
 
 def _end_contract(history: ProjectHistory, entry: Disclosure) -> None:
-    """A contract that ended early loses its unfinished milestones."""
+    """Mark the running contract as ended. A contract that ended early loses its unfinished milestones."""
     if (contract := history.running) is not None:
         contract.ended = entry
         is_unredacted = all(earlier.facts for earlier in history.seen if earlier.kind == "project.milestone")

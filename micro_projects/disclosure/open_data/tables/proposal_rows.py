@@ -146,7 +146,10 @@ def _extract_deliberation_updates(entry: Disclosure) -> Iterator[tuple[str, Row]
 
 
 def _extract_corrected_deliberation(entry: Disclosure) -> Iterator[tuple[str, Row]]:
-    """A D2 supplement without a vote leaves the council's earlier vote columns unchanged."""
+    """Yield (proposal code, columns) from a notice D2.
+
+    A D2 supplement without a vote leaves the council's earlier vote columns unchanged.
+    """
     for listed, (code, row) in zip(
         entry.facts.get("proposals", ()), _extract_deliberation_updates(entry), strict=True
     ):

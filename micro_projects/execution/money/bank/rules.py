@@ -104,7 +104,10 @@ FEWEST_SIGNS = 2
 
 
 def matches_pattern(who: str, words: str, name: str, text: str) -> bool:
-    """The counterparty `name` must equal `who` (empty matches anyone), and `text` contain `words`."""
+    """Return whether a bank line fits a saved rule.
+
+    The counterparty `name` must equal `who` (empty matches anyone), and `text` contain `words`.
+    """
     name_matches = not plain_name(who) or plain_name(who) == plain_name(name)
     return name_matches and plain_name(words) in plain_name(text)
 
@@ -198,7 +201,10 @@ class MatchableLine:
 
 
 def fits(line: MatchableLine, movement: Movement) -> bool:
-    """A match needs an equal amount, and the same code, returned payment, or name and date."""
+    """Return whether a bank line matches a ledger movement.
+
+    A match needs an equal amount, and the same code, returned payment, or name and date.
+    """
     if line.amount != movement.amount:
         return False
     if movement.code and movement.code in line.codes:
@@ -212,7 +218,10 @@ def fits(line: MatchableLine, movement: Movement) -> bool:
 def find_unique_matches(
     lines: Sequence[MatchableLine], movements: Sequence[Movement], never: Collection[tuple[int, int]] = ()
 ) -> list[tuple[MatchableLine, Movement]]:
-    """`never` holds the (line id, posting id) pairs that a person has ruled out."""
+    """Pair the bank lines and ledger movements that match only each other.
+
+    `never` holds the (line id, posting id) pairs that a person has ruled out.
+    """
     by_amount: dict[Money, list[Movement]] = {}
     for movement in movements:
         by_amount.setdefault(movement.amount, []).append(movement)

@@ -49,7 +49,10 @@ def of_grant(cycle_id: int, top_up_id: int | None = None) -> Codes | None:
 
 
 def suggested(cycle: Cycle) -> Codes | None:
-    """Prefer the latest codes in this cycle, then in this community, then in a neighbouring one."""
+    """Return the budget codes to prefill for a cycle's grant, or None.
+
+    Prefer the latest codes in this cycle, then in this community, then in a neighbouring one.
+    """
     parent_path = "".join(cycle.path.rstrip("/").rpartition("/")[:2])
     query = (
         select(BudgetCode)

@@ -44,7 +44,10 @@ def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
 
 
 def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
-    """Cover from the urgent reserve the proposals under review that exceed the round's budget."""
+    """Prepare the ledger for voiding a round.
+
+    Cover from the urgent reserve the proposals under review that exceed the round's budget.
+    """
     actions.keep_overshoot(by, round_.subject, now)
 
 

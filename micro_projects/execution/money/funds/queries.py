@@ -151,7 +151,10 @@ def postings(
     about: str = "",
     span: tuple[datetime, datetime] | None = None,
 ) -> Sequence[LedgerLine]:
-    """Page down from number `before` (0 at first); `about` is a project code, `span` half-open days."""
+    """Return a page of a cycle's postings, newest first.
+
+    Page down from number `before` (0 at first); `about` is a project code, `span` half-open days.
+    """
     query, params = _select_newest_lines(cycle_id, limit)
     if before:
         query = query.where(Posting.number < before)

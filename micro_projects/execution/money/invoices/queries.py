@@ -58,7 +58,10 @@ class Buyer(NamedTuple):
 
 
 def read_buyer(known: InvoiceWithFile) -> Buyer:
-    """Invoices from before schema 0051 store no buyer, so their file is reparsed; empty if unreadable."""
+    """Return an invoice's buyer.
+
+    Invoices from before schema 0051 store no buyer, so their file is reparsed; empty if unreadable.
+    """
     invoice, file = known
     if invoice is None:
         return Buyer()

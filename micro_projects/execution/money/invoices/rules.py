@@ -119,7 +119,10 @@ _OWNERS_PAY = N_("发票的购买方是业主委员会。本站尚未登记付�
 
 
 def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
-    """The condition's text is public, so it never names a wrong buyer, who may be an individual."""
+    """Return the payment condition that the invoice's buyer is a paying body.
+
+    The condition's text is public, so it never names a wrong buyer, who may be an individual.
+    """
     if any(body.matches(buyer) for body in bodies):
         return Condition(True, N_("发票的购买方是付款单位。"))
     if not bodies[0].holder and re.search(_OWNERS, plain_name(buyer)):

@@ -46,7 +46,10 @@ RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改�
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """`days` is the working days allowed to rectify it; None uses the cycle's `rectify_days`."""
+    """A fault in a checklist item.
+
+    `days` is the working days allowed to rectify it; None uses the cycle's `rectify_days`.
+    """
 
     text: str
     file_id: int | None = None

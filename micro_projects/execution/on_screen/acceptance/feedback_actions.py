@@ -42,7 +42,10 @@ def say_impression(
     *,
     entry: RollEntry | None = None,
 ) -> Impression:
-    """A worker may enter it for the resident in `entry`. With `fault`, staff get a task to reply."""
+    """Record a resident's feedback on the finished work.
+
+    A worker may enter it for the resident in `entry`. With `fault`, staff get a task to reply.
+    """
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
     words = clean_contribution(words, rules.LONGEST_IMPRESSION)
@@ -79,7 +82,10 @@ def say_impression(
 
 
 def answer_impression(by: Actor, project: Project, said: Impression, words: str, now: datetime) -> None:
-    """A worker or officer replies once, never to their own feedback; its author is notified."""
+    """Reply to a resident's feedback.
+
+    A worker or officer replies once, never to their own feedback; its author is notified.
+    """
     permit(by, "project.answer_impression", project.place_id, project.path)
     require_unbarred(by, project, "answer_impression", said)
     require(not queries.answered(said.id), rules.ANSWERED)

@@ -126,7 +126,10 @@ def _require_latest_acceptance(project: Project) -> Acceptance:
 @bp.route("/projects/<code>/acceptance/cosign", methods=["GET", "POST"])
 @allow("project.cosign")
 def cosign(code: str) -> ResponseReturnValue:
-    """Passed items are saved together; a failed item gets its own form for a description and photo."""
+    """Show and handle the supervisor's checklist.
+
+    Passed items are saved together; a failed item gets its own form for a description and photo.
+    """
     project = queries.project(code)
     newest = _require_latest_acceptance(project)
     items = queries.check_items(newest.id)
@@ -146,7 +149,10 @@ def cosign(code: str) -> ResponseReturnValue:
     next_url = url_for("projects.fail_item", code=code, number=failed[0]) if failed else ""
 
     def record_results(at: datetime) -> None:
-        """Refuse if the user failed an item that another supervisor has passed meanwhile."""
+        """Record checklist items as passed or not applicable.
+
+        Refuse if the user failed an item that another supervisor has passed meanwhile.
+        """
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
         real_days.confirm_day(get_actor(), project, delivery, form.data.get("done_on"), at)

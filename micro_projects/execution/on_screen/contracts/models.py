@@ -115,7 +115,10 @@ class Variation(HasState, ReadInCouncil, Base):
 
     @property
     def waits_for_council(self) -> bool:
-        """The motion names only the project, so no other variation may replace this one meanwhile."""
+        """Whether the council has yet to decide.
+
+        The motion names only the project, so no other variation may replace this one meanwhile.
+        """
         return self.council and self.state == "proposed"
 
 

@@ -214,7 +214,10 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
 
 
 def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
-    """A minor variation takes effect at once; one approved by the council goes on notice (E6)."""
+    """Confirm the open variation as the officer.
+
+    A minor variation takes effect at once; one approved by the council goes on notice (E6).
+    """
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     require_unbarred(by, project, "vary_officer", variation)

@@ -34,7 +34,10 @@ def add(
     show_spot: bool,
     now: datetime,
 ) -> EvidenceFile:
-    """The photo's GPS position from `told` is stored only if `show_spot` is set."""
+    """Add a photo or document to a milestone's draft evidence.
+
+    The photo's GPS position from `told` is stored only if `show_spot` is set.
+    """
     _require_can_edit_evidence(by, project, milestone)
     file_count = len(queries.draft_files(milestone.id))
     require(file_count < MOST, refusals.ENOUGH_FILES, most=MOST)

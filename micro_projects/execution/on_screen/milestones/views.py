@@ -75,7 +75,10 @@ def plan(code: str) -> ResponseReturnValue:
 @bp.get("/projects/<code>/milestones/<int:number>")
 @allow("project.read")
 def milestone(code: str, number: int) -> str:
-    """The `photo` query argument selects the contract under which that photo first appeared."""
+    """Show a milestone with its evidence and inspections.
+
+    The `photo` query argument selects the contract under which that photo first appeared.
+    """
     page = page_queries.load_project_page(code)
     photo = request.args.get("photo")
     milestone_row = milestone_queries.first_with(page.project.id, number, photo) if photo else None

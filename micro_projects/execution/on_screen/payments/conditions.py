@@ -75,7 +75,10 @@ def to_release(
     now: datetime,
     buyer: invoice_queries.Buyer | None = None,
 ) -> list[Condition]:
-    """`by` is the would-be releaser, who must not have handled it. Pass `buyer` if already parsed."""
+    """Return the conditions, met or not, for releasing a payment.
+
+    `by` is the would-be releaser, who must not have handled it. Pass `buyer` if already parsed.
+    """
     handler_ids = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
     if request.milestone_id is not None:

@@ -41,7 +41,10 @@ def is_recorded(contract_id: int, amount: Money, reference: str) -> bool:
 
 
 def compute_recoverable(contract: Contract) -> Money:
-    """Leave out the unearned advance: it is owed if the contract ends early, and must not count twice."""
+    """Return how much more can be recovered under a contract.
+
+    Leave out the unearned advance: it is owed if the contract ends early, and must not count twice.
+    """
     released = select(PaymentRequest).where(
         PaymentRequest.contract_id == contract.id,
         PaymentRequest.state == "released",

@@ -152,7 +152,10 @@ def propose_reversal(
 
 
 def _require_reversible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
-    """A new payment order, retention paid out or reserved, a repayment or a recovery prevents it."""
+    """Raise `Refused` if the payment can no longer be reversed.
+
+    A new payment order, retention paid out or reserved, a repayment or a recovery prevents it.
+    """
     if cause == "unsent":
         _require_never_sent(project, request)
     elif cause == "amount":
@@ -324,7 +327,10 @@ def decline_reversal(
 def _require_decidable_reversal(
     by: Actor, project: Project, request: PaymentRequest, now: datetime
 ) -> Reversal:
-    """Whoever requested or released the payment, proposed this or has a conflict may not decide."""
+    """Return a payment's pending reversal for `by` to decide.
+
+    Whoever requested or released the payment, proposed this or has a conflict may not decide.
+    """
     reversal = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(reversal.decided_at is None, refusals.NO_REVERSAL)
     require_unbarred(by, project, "confirm_reversal", request, reversal)

@@ -84,7 +84,10 @@ def checked(state: str) -> Condition:
 
 
 def different_person(reader: int | None, hands: Sequence[int | None]) -> Condition:
-    """The releaser (`reader`) must not have requested or verified it (`hands`); invariant 9."""
+    """Return the payment condition that the releaser is a third person.
+
+    The releaser (`reader`) must not have requested or verified it (`hands`); invariant 9.
+    """
     if reader is not None and reader in hands:
         return Condition(False, N_("您已经手该款项，申请、核对、拨付须由三人分别办理。"), {}, "finance")
     return Condition(True, N_("申请、核对、拨付由三人分别办理。"))

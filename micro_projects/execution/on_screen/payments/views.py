@@ -334,7 +334,10 @@ def _list_options_for_contracts(project: Project, contracts: Sequence[Contract])
 
 
 def _find_contract_for_option(contracts: Sequence[Contract], option_key: str) -> Contract | None:
-    """A key ending in `@n` means the nth contract, and any other the latest."""
+    """Return the contract that an option of the request form means.
+
+    A key ending in `@n` means the nth contract, and any other the latest.
+    """
     position = option_key.partition("@")[2]
     return contracts[int(position) - 1 if position else -1] if contracts else None
 

@@ -167,7 +167,10 @@ def get_earliest_opening(project: Project, now: datetime) -> datetime:
 
 
 def usual_opening(project: Project, now: datetime) -> datetime:
-    """The default is 10:00 on the first working day after the quotation period."""
+    """Return the default time for opening quotations.
+
+    The default is 10:00 on the first working day after the quotation period.
+    """
     return place_queries.due_after(now, get_ruleset(project).quote_days + 1) - timedelta(hours=14)
 
 

@@ -61,7 +61,10 @@ def _select_documents(procurement_id: int) -> Select[str, File]:
 
 
 def list_reusable_documents(before: Procurement | None) -> Sequence[InvitationDocument]:
-    """None of the documents of `before` carry over if the scope has changed."""
+    """Return the documents that carry over to the next invitation.
+
+    None of the documents of `before` carry over if the scope has changed.
+    """
     return papers_of(before) if before and before.void_why != "rescoped" else []
 
 

@@ -29,7 +29,10 @@ DELIVERED = {
 def record_lines(
     project: Project, contract: Contract, evidence: Evidence, lines: Sequence[DeliveredItem], now: datetime
 ) -> None:
-    """A milestone such as a report may have no lines, but the contract as a whole must have some."""
+    """Store and publish the sessions or items of a submitted milestone.
+
+    A milestone such as a report may have no lines, but the contract as a whole must have some.
+    """
     kind = project.paperwork
     first, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
     if project.is_imported:  # it began before it was entered here

@@ -340,7 +340,10 @@ def require_paid(project: Project, now: datetime | None = None) -> None:
 
 
 def open_claim_tasks(project: Project, sums: Mapping[int, Money], now: datetime) -> None:
-    """`sums` maps contract ids to what is still owed; the other contracts' claim tasks are closed."""
+    """When a project ends, ask each contractor to claim what it is owed.
+
+    `sums` maps contract ids to what is still owed; the other contracts' claim tasks are closed.
+    """
     for contract in queries.contracts(project.id):
         if contract.id in sums:
             open_claim_task(project, contract, sums[contract.id], now, TO_ASK_LEFT)

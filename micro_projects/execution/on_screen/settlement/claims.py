@@ -87,7 +87,10 @@ def list_claim_deadlines(project: Project, now: datetime) -> list[datetime]:
 
 
 def kept_under_contract(project: Project, owed_: Money) -> Money:
-    """The project can reserve at most its unpaid contract balance in the ledger."""
+    """Return how much of what is owed the project can reserve.
+
+    The project can reserve at most its unpaid contract balance in the ledger.
+    """
     return min(owed_, funds_queries.balance(project.id, "contracted"))
 
 

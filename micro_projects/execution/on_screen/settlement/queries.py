@@ -135,7 +135,10 @@ def _list_work_periods(tasks: Sequence[Any], now: datetime) -> list[tuple[date, 
 
 
 def load_accepted_penalties(contract_ids: Sequence[int], now: datetime) -> dict[int, Money]:
-    """Older releases' accounts and reversed payments are left out; only `kept_for_penalty` can tell."""
+    """Return the penalties of accepted, unsettled contracts.
+
+    Older releases' accounts and reversed payments are left out; only `kept_for_penalty` can tell.
+    """
     last_session = select(func.max(DeliveryLine.delivered_on)).where(
         DeliveryLine.project_id == Contract.project_id
     )

@@ -130,7 +130,10 @@ DECIDED = {"meeting": N_("三方当面商定"), "decision": N_("街道裁定")}
 
 
 def reply_days(settle_days: int) -> int:
-    """Each response gets half the settlement period, and at least one working day."""
+    """Return the working days for each response to a draft account.
+
+    Each response gets half the settlement period, and at least one working day.
+    """
     return max(1, settle_days // 2)
 
 

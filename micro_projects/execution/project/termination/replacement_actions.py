@@ -46,7 +46,7 @@ REPLACED = N_("项目%(code)s“%(title)s”更换承接单位，原合同终止
 
 
 def propose_replacement(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
-    """The contractor is invited to respond before finance decides."""
+    """Propose replacing the contractor. The contractor is invited to respond before finance decides."""
     permit_step(by, "project.propose_replacement", project)
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)

@@ -75,7 +75,10 @@ _TERMINATED_ON_PAPER = N_(
 
 
 def propose_termination(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
-    """The contractor, if there is one, is invited to respond before the council decides."""
+    """Propose terminating the project.
+
+    The contractor, if there is one, is invited to respond before the council decides.
+    """
     permit(by, "project.propose_termination", project.place_id, project.path)
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
     contract = queries.contract(project.id)

@@ -127,7 +127,10 @@ def retention_held(contract_id: int, but: int = 0) -> Money:
 
 
 def retention_requestable(contract: Contract, now: datetime, but: int = 0) -> Money:
-    """Ignore the request `but`. Money reserved for repairs comes only off the contract in force."""
+    """Return the retention that a contractor can still request.
+
+    Ignore the request `but`. Money reserved for repairs comes only off the contract in force.
+    """
     reserved = ZERO if contract.ended_at else retention_reserved(contract.project_id, now)
     return retention_held(contract.id, but) - reserved
 

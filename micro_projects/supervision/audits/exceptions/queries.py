@@ -61,7 +61,10 @@ _ACTING = {
 def list_exceptions(
     *, project_ids: _Ids | None = None, cycle_ids: _Ids | None = None, paths: Sequence[str] | None = None
 ) -> list[ExceptionRecord]:
-    """Batches also get the exceptions of their community and calendar year that belong to no batch."""
+    """Return the exceptions of projects, batches or areas, oldest first.
+
+    Batches also get the exceptions of their community and calendar year that belong to no batch.
+    """
     ids = cycle_ids if project_ids is None else project_ids
     if ids is None:
         return load_exceptions(paths or [])

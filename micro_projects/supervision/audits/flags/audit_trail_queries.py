@@ -176,12 +176,18 @@ def _select_entries(paths: Sequence[str]) -> Any:
 
 
 def _is_panel_draw(act: str, facts: Any) -> bool:
-    """Whoever prepares an objection panel's draw is often the objector, so the name is hidden."""
+    """Return whether an audit entry prepares the draw of an objection panel.
+
+    Whoever prepares an objection panel's draw is often the objector, so the name is hidden.
+    """
     return act == "lot.prepare" and facts.get("purpose") == "panel"
 
 
 def _build_entry_row(row: Any) -> AuditTrailRow:
-    """Hide shielded objectors and the names of people who reported comments."""
+    """Turn a query's row into an `AuditTrailRow`.
+
+    Hide shielded objectors and the names of people who reported comments.
+    """
     entry, name, code, place_id, shielded = row
     facts = canonical.load(entry.facts.encode())
     shielded = shielded or _is_panel_draw(entry.act, facts)
@@ -202,7 +208,10 @@ def _build_entry_row(row: Any) -> AuditTrailRow:
 def hidden_files(
     paths: Sequence[str], before: int, limit: int, *, handled: Sequence[str] = ()
 ) -> Sequence[File]:
-    """Leave out the files of audits of the areas `handled`, where the auditor has an operational role."""
+    """Return a page of the areas' non-public or redacted files.
+
+    Leave out the files of audits of the areas `handled`, where the auditor has an operational role.
+    """
     query = select(File).where(or_(File.public.is_(False), File.sealed_alt != ""), within(File.path, paths))
     if handled:
         query = query.where(~(overlapping(File.path, handled) & exists().where(Audit.id == File.subject_id)))

@@ -32,7 +32,10 @@ def record_examination(
     finding_id: int | None = None,
     about: Collection[int | None] = (),
 ) -> None:
-    """Auditors may not mark rows where they handle the area's affairs, nor close one about their act."""
+    """Mark a row as examined, or reopen it.
+
+    Auditors may not mark rows where they handle the area's affairs, nor close one about their act.
+    """
     permit(by, "audit.examine_flag", place.id, place.path)
     require_independent(by, place.path)
     require(not examined or by.id not in about, _OWN_ACT)

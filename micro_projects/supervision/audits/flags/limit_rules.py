@@ -46,7 +46,10 @@ def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:
 
 
 def _are_related(part: Part, other: Part) -> bool:
-    """A hidden location counts as the same, or hiding a proposal would also remove the warning."""
+    """Return whether two proposals share an author and location, or have similar titles.
+
+    A hidden location counts as the same, or hiding a proposal would also remove the warning.
+    """
     is_same_place = part.location == other.location or any(
         map(has_placeholder, (part.location, other.location))
     )

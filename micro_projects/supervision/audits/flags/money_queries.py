@@ -179,7 +179,10 @@ _DROPPED = (
 
 
 def _select_bids() -> Select[*tuple[Any, ...]]:
-    """A contractor that signed and was replaced counts as a winner."""
+    """Select the opened quotations, and whether each won.
+
+    A contractor that signed and was replaced counts as a winner.
+    """
     signed = exists().where(Contract.project_id == Award.project_id, Contract.award_id == Award.id)
     won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None) | signed)
     columns = (
@@ -306,7 +309,10 @@ def _select_lines_matching_dropped_orders(
 def _build_bank_line_row(
     cycle: str | None, place: str, statement: int, text: str, amount: Any, number: int
 ) -> SuspiciousBankLine:
-    """`text` is the booking date followed by the payment codes in the line's memo."""
+    """Build the red-flag row of a suspicious bank line.
+
+    `text` is the booking date followed by the payment codes in the line's memo.
+    """
     booked_on, _, names = text.partition(" ")
     url = f"/c/{place}/bank/statements/{statement}"
     return SuspiciousBankLine(

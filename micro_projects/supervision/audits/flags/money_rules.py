@@ -166,7 +166,10 @@ def same_ratio(bids: Iterable[Bid]) -> list[ConstantRatio]:
 
 
 def _find_constant_ratio_run(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
-    """Consecutive ratios within `SPREAD` suggest bid rigging; scattered ones occur by chance."""
+    """Return the longest run of bids at a nearly constant price ratio.
+
+    Consecutive ratios within `SPREAD` suggest bid rigging; scattered ones occur by chance.
+    """
     best: Sequence[tuple[int, Bid, Bid]] = ()
     first = 0
     ratios: Counter[int] = Counter()

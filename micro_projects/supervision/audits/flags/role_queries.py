@@ -23,7 +23,10 @@ class CombinedRoles(NamedTuple):
 
 
 def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
-    """Current combinations come first. Ended ones stay listed so that resigning cannot hide them."""
+    """Return the incompatible roles that one person has held in these areas.
+
+    Current combinations come first. Ended ones stay listed so that resigning cannot hide them.
+    """
     return [
         CombinedRoles(
             conflict.first.name,

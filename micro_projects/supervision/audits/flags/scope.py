@@ -23,7 +23,10 @@ def is_district(paths: Sequence[str]) -> bool:
 
 
 def subjects(kind: str, paths: Sequence[str], whole: bool) -> ColumnElement[bool]:
-    """Look up part of the district by area; for the `whole` district a newest-first scan is faster."""
+    """Return the SQL condition for the areas' subjects of one kind.
+
+    Look up part of the district by area; for the `whole` district a newest-first scan is faster.
+    """
     return within(SubjectRow.path, paths) if whole else SubjectRow.id.in_(subjects_below(kind, paths))
 
 

@@ -56,7 +56,10 @@ def reviewers(finding: Finding, now: datetime) -> set[int]:
 
 
 def list_recused_reviewers(finding: Finding) -> set[int]:
-    """An auditor or committee member may still review their own finding."""
+    """Return the ids of the people who may not review a finding.
+
+    An auditor or committee member may still review their own finding.
+    """
     people = list_recused_people(finding.about_id) if finding.about_kind == "project" else set()
     return people if finding.raised_as == "supervisor" else people - {finding.raised_by}
 
@@ -134,7 +137,10 @@ def _select_role_holders(office: str, today: date) -> Select[int]:
 
 
 def _has_operational_role(today: date) -> ColumnElement[bool]:
-    """An auditor with an operational role in the finding's area is not independent."""
+    """Return the SQL condition that an auditor also has an operational role.
+
+    An auditor with an operational role in the finding's area is not independent.
+    """
     also = get_alias(RoleHolding, "also")
     where = get_alias(Place, "handled")
     query = exists().where(

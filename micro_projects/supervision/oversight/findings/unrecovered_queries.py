@@ -30,7 +30,10 @@ def select_unrecovered_sum(project_id: SQLColumnExpression[int]) -> ScalarSelect
 
 
 def list_unrecovered(credit_codes: Collection[str]) -> list[Unrecovered]:
-    """A finding concerns its payment's payee, else whoever began to repay, else that day's contractor."""
+    """Return these payees' findings.
+
+    A finding concerns its payment's payee, else whoever began to repay, else that day's contractor.
+    """
     payee = select(PAYEE_CODE).where(
         PaymentRequest.project_id == Finding.about_id, PaymentRequest.number == Finding.payment
     )

@@ -157,7 +157,7 @@ def finding(code: str) -> ResponseReturnValue:
 
 
 def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
-    """`form` and `refused` redisplay a failed submission."""
+    """Render a finding's page with the user's forms. `form` and `refused` redisplay a failed submission."""
     actor = get_actor_or_none()
     answers = finding_queries.list_answers(finding.id)
     reviews = finding_queries.list_reviews(finding.id)

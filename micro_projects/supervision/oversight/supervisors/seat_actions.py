@@ -259,7 +259,10 @@ def reopen_call(project: Project, now: datetime) -> None:
 
 
 def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
-    """Return how many reserves were seated. If a seat stays free, set the deadline for another draw."""
+    """Fill free supervisor seats from the reserves.
+
+    Return how many reserves were seated. If a seat stays free, set the deadline for another draw.
+    """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     reserve = [person_id for person_id, seat in seats.items() if _is_reserve(seat)]
     barred = seating.find_barred_people(project, now) | tied_to_winner(project.id, reserve, now)
@@ -332,7 +335,10 @@ def _has_left_office(seat: Supervisor) -> bool:
 
 
 def _was_passed_over(seat: Supervisor | None, full: bool) -> bool:
-    """That means given no seat, dropped from the reserve, or a reserve at their limit (`full`)."""
+    """Return whether a drawn person was passed over.
+
+    That means given no seat, dropped from the reserve, or a reserve at their limit (`full`).
+    """
     if seat is None:
         return True
     return (seat.state == "ended" and seat.holding_id is None) or (seat.state == "reserve" and full)

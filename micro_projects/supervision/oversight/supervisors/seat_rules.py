@@ -24,7 +24,10 @@ class SeatCandidate(NamedTuple):
 
 
 def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int) -> dict[int, str]:
-    """Add whole tiers (volunteers, council, neighbours), skipping `taken`, until there are `size`."""
+    """Return the candidates for a supervisor draw, with their tiers.
+
+    Add whole tiers (volunteers, council, neighbours), skipping `taken`, until there are `size`.
+    """
     drawn: dict[int, str] = {}
     for tier in TIERS:
         if len(drawn) >= size:
@@ -61,7 +64,10 @@ def seated(
 def _choose_diverse_group(
     in_tier: Sequence[SeatCandidate], beside: Sequence[SeatCandidate], free: int
 ) -> list[SeatCandidate]:
-    """Swap if needed to include the project's grid and a second household; `beside` are seated."""
+    """Return the first `free` candidates of a tier.
+
+    Swap if needed to include the project's grid and a second household; `beside` are seated.
+    """
     chosen = list(in_tier[:free])
     others = in_tier[free:]
     for criterion in (_has_grid_resident, _spans_households):

@@ -48,7 +48,10 @@ def record(
     photos: Sequence[tuple[StoredUpload, str]],
     now: datetime,
 ) -> Inspection:
-    """`found` maps checklist items to `yes`, `no` or `unseen`; `photos` are (file, description)."""
+    """Record and publish a site visit.
+
+    `found` maps checklist items to `yes`, `no` or `unseen`; `photos` are (file, description).
+    """
     permit(by, "inspection.record", project.place_id, project.path)
     require_serving(by, project)
     born = project.born_at.astimezone(ZONE).date()

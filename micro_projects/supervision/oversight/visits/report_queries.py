@@ -75,7 +75,10 @@ def _needs_reminder(until: datetime) -> ColumnElement[bool]:
 
 
 def may_owe(now: Moment) -> Exists:
-    """This cheap pre-check for a due request or reminder can give false positives."""
+    """Return the SQL condition that a supervisor may owe a final report.
+
+    This cheap pre-check for a due request or reminder can give false positives.
+    """
     waited = exists().where(_unreminded(), Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS))
     return select(literal(1)).where(waited | _filter_unasked(select(Supervisor.id)).exists()).exists()
 

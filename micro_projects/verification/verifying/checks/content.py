@@ -130,7 +130,10 @@ def _store_part(entry: Entry, name: str, body: bytes) -> None:
 
 
 def withheld(case: VerificationRun) -> Iterator[ReportLine]:
-    """A missing part is unchecked if a published redaction covers it, and otherwise a fault."""
+    """Report each missing part of an entry.
+
+    A missing part is unchecked if a published redaction covers it, and otherwise a fault.
+    """
     in_force: dict[str, set[tuple[str, int, str]]] = {}
 
     def track_redaction(entry: Entry) -> Iterator[ReportLine]:

@@ -48,7 +48,10 @@ def check_funding(
     *,
     reduced: Mapping[str, int] | None = None,
 ) -> Iterator[ReportLine]:
-    """The chair orders the items, so any order passes; `reduced` has the notice's reduced amounts."""
+    """Check which proposals the council funded.
+
+    The chair orders the items, so any order passes; `reduced` has the notice's reduced amounts.
+    """
     reduced = reduced or {}
     projects = {
         strict_json.text(line, "code"): line for line in strict_json.get_list(frozen.facts, "projects")

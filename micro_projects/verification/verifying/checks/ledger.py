@@ -190,7 +190,10 @@ def _check_monthly_postings(
 def _was_never_published(
     case: VerificationRun, book: Ledger, posting: Posting, redacted_postings: RedactedPostings
 ) -> bool:
-    """This is certain only if the log is complete and no redacted entry could hold the posting."""
+    """Return whether a posting in a monthly statement was never published on its own.
+
+    This is certain only if the log is complete and no redacted entry could hold the posting.
+    """
     redacted = redacted_postings.before(posting.subject, case.place(book.months[-1][0]))
     return case.logs[book.months[0][0].log].whole and posting.act not in redacted
 

@@ -99,7 +99,10 @@ def payment(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _note_redacted(entry: Entry, totals: _ProjectTotals) -> None:
-    """A redacted reversal may have freed an invoice, and a new ballot may have changed project costs."""
+    """Allow for a redacted entry in the payment check.
+
+    A redacted reversal may have freed an invoice, and a new ballot may have changed project costs.
+    """
     if entry.kind == "project.sending":
         totals.sent = {key for key in totals.sent if key[0] != entry.code}
     if entry.kind == "money.reverse":

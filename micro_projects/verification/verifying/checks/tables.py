@@ -88,7 +88,10 @@ def tables(case: VerificationRun) -> Iterator[ReportLine]:
 
 
 def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -> list[str]:
-    """Compare with a complete bundle. A proposal that never became a project has no data files."""
+    """Return the files that a complete bundle has and this one lacks.
+
+    Compare with a complete bundle. A proposal that never became a project has no data files.
+    """
     paths = [path for path in ("check.html", "index.html") if path not in present_paths]
     with suppress(*_MALFORMED_ERRORS):
         if data and (not data.only or data.only in data.lives):

@@ -108,7 +108,10 @@ class FactRenderer:
         return render_table([inner._find_label(name) for name in columns], cells, self._find_label(key))
 
     def _look_up(self, table: str, key: str) -> str | None:
-        """`table` is `label`, `order` or `format`; a value specific to the parent key or kind wins."""
+        """Return what the vocabulary says of a fact's key, or None.
+
+        `table` is `label`, `order` or `format`; a value specific to the parent key or kind wins.
+        """
         position = self.parent or self.kind
         return self.vocabulary.get(f"{table}:{position}:{key}") or self.vocabulary.get(f"{table}:{key}")
 

@@ -69,7 +69,10 @@ def read_revision(page: bytes) -> int | None:
 
 
 def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
-    """Use the wording of vocabulary `revision`; `scope` is a project's code or `PLACE/YEAR`."""
+    """Render a bundle's `index.html` from its signed entries.
+
+    Use the wording of vocabulary `revision`; `scope` is a project's code or `PLACE/YEAR`.
+    """
     vocabulary = load_vocabulary(revision)
     project = "" if "/" in scope else scope
     disclosures = [_read_form(log.code, form) for log in logs for form in log.forms]
@@ -107,7 +110,10 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
 
 
 def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
-    """Use only what the entry's hash covers, in an order that does not depend on the file."""
+    """Parse an entry's JSON form for the bundle's page.
+
+    Use only what the entry's hash covers, in an order that does not depend on the file.
+    """
     entry = json.loads(form["entry"])
     names = sorted(line["name"] for line in json.loads(form["manifest"])["parts"])
     given = {**form["parts"], **form.get("masked", {})}

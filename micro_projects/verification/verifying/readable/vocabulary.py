@@ -21,5 +21,8 @@ def load_revisions() -> list[dict[str, str]]:
 
 
 def load_vocabulary(revision: int) -> dict[str, str]:
-    """`revision` counts from 1. The keys are `<table>:<name>[:<name>]`."""
+    """Return the labels and formats of a bundle's page.
+
+    `revision` counts from 1. The keys are `<table>:<name>[:<name>]`.
+    """
     return {key: text for changes in load_revisions()[:revision] for key, text in changes.items()}

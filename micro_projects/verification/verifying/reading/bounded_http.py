@@ -37,7 +37,10 @@ def send_request(
     accept: str = "*/*",
     content: bytes | None = None,
 ) -> HttpResponse:
-    """Raise `ResponseTooLarge` above `most` bytes, `ResponseTooSlow` after `seconds`, or httpx errors."""
+    """Send one HTTP request and return the response.
+
+    Raise `ResponseTooLarge` above `most` bytes, `ResponseTooSlow` after `seconds`, or httpx errors.
+    """
     deadline = time.monotonic() + seconds
     with client.stream(method, address, content=content, headers={"Accept": accept}) as response:
         if response.status_code not in GOOD:

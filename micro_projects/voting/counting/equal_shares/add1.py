@@ -48,7 +48,10 @@ class Level:
 
 
 def iter_budget_levels(run: RunFunction, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
-    """For budgets `first` + n·`step` from n = `since`, yield each range of n with equal purchases."""
+    """Run Equal Shares at rising budgets.
+
+    For budgets `first` + n·`step` from n = `since`, yield each range of n with equal purchases.
+    """
     current_run = run(first + since * step)
     assert current_run is not None
     yield Level(since, since, current_run)

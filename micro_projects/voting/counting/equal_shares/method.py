@@ -89,7 +89,10 @@ class Method:
         return 1 if self.standing.rule.step is None else self.standing.rule.step
 
     def related(self, one: int, two: int) -> bool:
-        """Projects that share a supporter or an exclusive group may affect each other's purchase."""
+        """Return whether two projects are related.
+
+        Projects that share a supporter or an exclusive group may affect each other's purchase.
+        """
         groups = self.shares.electorate.groups
         backers = self.shares.backers
         if not set(groups.get(one, ())).isdisjoint(groups.get(two, ())):
@@ -126,7 +129,10 @@ class Method:
         return floor(self._share / rounding_unit) * rounding_unit / unit, Fraction(self.step) / unit
 
     def within(self, projects: Sequence[int]) -> bool:
-        """Only the last purchase may exceed the budget, by at most the overshoot allowance."""
+        """Return whether the purchases fit the budget.
+
+        Only the last purchase may exceed the budget, by at most the overshoot allowance.
+        """
         budget = self.standing.data.budget
         overshoot = self.standing.rule.overshoot
         costs = [self.standing.data.projects[index].cost for index in projects]
@@ -206,7 +212,10 @@ class Method:
         ]
 
     def _unbought(self, shares_run: SharesRun, project: Project, remaining: Number) -> AllocationStep:
-        """A project that was not bought was either unaffordable or excluded by another."""
+        """Return the allocation step of a project that was not bought.
+
+        A project that was not bought was either unaffordable or excluded by another.
+        """
         exclusion = shares_run.excluded.get(self.standing.places[project.id])
         if exclusion is None:
             return AllocationStep(project.id, "unaffordable", remaining)
@@ -220,7 +229,10 @@ class Method:
 
 
 def _relabel_as_completed(step: AllocationStep) -> AllocationStep:
-    """`completed` means funded from the budget that Equal Shares left over."""
+    """Change the outcome `funded` to `completed`.
+
+    `completed` means funded from the budget that Equal Shares left over.
+    """
     if step.outcome == "funded":
         return AllocationStep(step.project, "completed", step.remaining)
     if step.outcome == "funded_over":
@@ -250,7 +262,7 @@ def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocat
 
 
 def _build_trace(method: Method, outcome: Outcome) -> Trace:
-    """The amounts are converted back to the round's unit."""
+    """Build the record of an Equal Shares count. The amounts are converted back to the round's unit."""
     unit = method.shares.electorate.unit
     result = outcome.found
     costs = [project.cost for project in method.standing.data.projects]

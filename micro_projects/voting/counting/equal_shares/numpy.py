@@ -54,7 +54,10 @@ _ActiveBackers = tuple[Indexes, Floats, float]
 
 
 def _sum_masked(amounts: Floats, mask: Mask) -> float:
-    """Large arrays avoid the matrix product, whose threads cost more than they save."""
+    """Sum the amounts that the mask selects.
+
+    Large arrays avoid the matrix product, whose threads cost more than they save.
+    """
     return float(amounts @ mask) if len(amounts) < 8192 else float((amounts * mask).sum())
 
 
@@ -225,7 +228,10 @@ class _FloatRun(Run):
         return 2 * ((poor * self.slip + (count + 8) * ULP * cost) / rich + 4 * ULP * price) + self.slip
 
     def _affordable(self, cost: int, active: _ActiveBackers, total: float) -> bool:
-        """Use integers if the float `total` is too close to `cost`."""
+        """Return whether the supporters' balances cover `cost`.
+
+        Use integers if the float `total` is too close to `cost`.
+        """
         price = float(cost)
         error = 2 * (active[2] * self.slip + (len(active[0]) + 8) * ULP * max(total, price))
         if abs(total - price) > error:

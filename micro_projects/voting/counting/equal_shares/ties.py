@@ -225,7 +225,10 @@ def _find_displaced_projects(
 
 
 def _find_tied_projects(scored: ScoredRound, outcome: Outcome) -> set[int]:
-    """Include ties in price at a purchase, and in score and cost in the greedy completion."""
+    """Return the indexes of all projects that were tied.
+
+    Include ties in price at a purchase, and in score and cost in the greedy completion.
+    """
     tied = {index for choice in outcome.found.ties for index in (choice.first, *choice.rest)}
     contest = outcome.completion.contest if outcome.completion else ()
     counts = Counter((scored.scores[project.id], project.cost) for project in contest)

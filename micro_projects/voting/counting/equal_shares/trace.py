@@ -42,7 +42,10 @@ class Purchase:
 
 @dataclass(frozen=True, slots=True)
 class Completion:
-    """`contest` has the projects in rank order; `purses` the budget before each, plus a final one."""
+    """The greedy completion.
+
+    `contest` has the projects in rank order; `purses` the budget before each, plus a final one.
+    """
 
     contest: tuple[Project, ...]
     purses: tuple[BudgetState, ...]

@@ -52,7 +52,10 @@ class Assignment:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """`exact` is False if a change is only not ruled out; an exact `could` always has a `witness`."""
+    """Whether the winners `could` change.
+
+    `exact` is False if a change is only not ruled out; an exact `could` always has a `witness`.
+    """
 
     could: bool
     exact: bool = True
@@ -94,7 +97,10 @@ def could_change(
 
 
 def _find_changing_assignment(recounts: _Recounts, assignments: Iterable[Assignment]) -> Verdict | None:
-    """Return a verdict for the first hypothesis that changes the winners or needs a draw, or None."""
+    """Recount under each hypothesis.
+
+    Return a verdict for the first hypothesis that changes the winners or needs a draw, or None.
+    """
     for assignment in assignments:
         result = recounts.of(assignment)
         if result.needs_lot or set(result.winners) != set(recounts.base.winners):

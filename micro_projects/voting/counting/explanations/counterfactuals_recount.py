@@ -141,7 +141,10 @@ class SharesRecounter:
         return self._again(scored, self._backing.shares(scored), repriced)
 
     def with_voters(self, project: Project, run: Run, moment: int, voters: int) -> Recount:
-        """The extra supporters give one point each, and are the richest others before purchase `moment`."""
+        """Recount with `voters` extra supporters of `project`.
+
+        The extra supporters give one point each, and are the richest others before purchase `moment`.
+        """
         non_supporters = run.money.who.free(project.id)
         by_balance = run.purchases.falling[moment]
         rows, times = run.money.richest(moment, by_balance[non_supporters[by_balance]], voters)
@@ -212,7 +215,10 @@ def counterfactuals(
 
 
 def _get_surely_funded_cost(result: Count, project: Project) -> Number:
-    """Use one step less if a draw is pending, as a counterfactual loses any draw that was not held."""
+    """Return a cost at which a funded project is certainly funded.
+
+    Use one step less if a draw is pending, as a counterfactual loses any draw that was not held.
+    """
     ties = result.standing.ties
     undrawn = ties.rule == "lot" and project.id not in ties.lot
     provisional = undrawn and (result.needs_lot or not ties.reported)

@@ -213,7 +213,10 @@ class SharesWhatIf:
         return len(self._purchases) + 1
 
     def _most_paid(self, t: int, cost: Number) -> Fraction | None:
-        """Price `cost` at the rate of purchase `t`; return None (no limit) after the last purchase."""
+        """Return what a supporter would pay.
+
+        Price `cost` at the rate of purchase `t`; return None (no limit) after the last purchase.
+        """
         return self._purchases[t].rho * cost if t < len(self._purchases) else None
 
     def _wins(

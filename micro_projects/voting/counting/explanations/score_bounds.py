@@ -139,7 +139,10 @@ class ScoreBounds:
         return "out"
 
     def _at_least(self, project: str, score: Number, cast: int) -> bool:
-        """Test the threshold with no missing ballot supporting the project and its best ones removed."""
+        """Return whether the project certainly meets the threshold.
+
+        Test the threshold with no missing ballot supporting the project and its best ones removed.
+        """
         losses = [0, *self.largest(lambda ballot_scores: ballot_scores.get(project, 0))]
         for removed in range(self.surplus + 1):
             score -= losses[removed] if removed < len(losses) else 0

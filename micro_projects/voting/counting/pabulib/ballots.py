@@ -84,7 +84,7 @@ def _infer_borda_top(table: Table) -> int | None:
 def _iter_ballots(
     table: Table, kind: str, form: Form, projects: frozenset[str], irregularities: _IrregularityCounter
 ) -> Iterator[Ballot]:
-    """Voter ids are checked for duplicates, then discarded."""
+    """Yield each row's ballot. Voter ids are checked for duplicates, then discarded."""
     voters = set()
     for row in table.rows:
         voter = table.cell(row, "voter_id")

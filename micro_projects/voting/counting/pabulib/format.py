@@ -49,7 +49,10 @@ _VALUE_PATTERNS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r
 
 
 def require_writable(condition: object, what: str, where: object) -> None:
-    """`what` names the Pabulib format's requirement, and `where` the offending item."""
+    """Raise `Refused` unless `condition` holds, since the round cannot be exported.
+
+    `what` names the Pabulib format's requirement, and `where` the offending item.
+    """
     require(condition, UNWRITABLE, what=what, where=str(where))
 
 
@@ -61,7 +64,10 @@ def cell(text: str, *, items: bool = False) -> str:
 
 
 def normalize_metadata(about: Mapping[str, str]) -> dict[str, str]:
-    """Drop empty values, and refuse one that breaks the format or a required one that is missing."""
+    """Return the metadata for an exported file.
+
+    Drop empty values, and refuse one that breaks the format or a required one that is missing.
+    """
     metadata = {key: cell(value, items=key in LISTS) for key, value in about.items()}
     metadata = {key: value for key, value in metadata.items() if value}
     for key, value in metadata.items():

@@ -121,7 +121,10 @@ def _parse_meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
 def _parse_projects(
     table: Table, notes: list[Note], over_budget_costs: Mapping[str, Number]
 ) -> tuple[PublishedProject, ...]:
-    """`over_budget_costs` gives the real costs of the projects written with the marker cost."""
+    """Parse the PROJECTS table.
+
+    `over_budget_costs` gives the real costs of the projects written with the marker cost.
+    """
     for column in ("project_id", "cost"):
         table.require_column(column)
     projects: dict[str, PublishedProject] = {}

@@ -89,7 +89,10 @@ def write(
 
 
 def _build_exported_figures(result: Count, unit: int, ballots: int) -> ExportedFigures:
-    """Use currency units, file order, and the marker cost for unfundable projects."""
+    """Convert a count to the file's figures.
+
+    Use currency units, file order, and the marker cost for unfundable projects.
+    """
     budget = Fraction(result.data.budget, unit)
     by_id = {project.id: project for project in result.data.projects}
     order = result.order if result.rule.name.startswith("greedy") else tuple(by_id)

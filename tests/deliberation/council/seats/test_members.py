@@ -119,7 +119,7 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
     assert not any("*" in candidate.name for candidate in seat_queries.candidates(row.id))
     with refused("by_election_runs"):
         announce(council, 5, "resident07")
-    count = election_actions.count
+    count = election_actions.enter_result
     with refused("not_held_yet"):
         run_action(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=3))
@@ -176,7 +176,9 @@ def test_tied_by_election_is_void_and_draw_needs_six_dice(council: Council) -> N
     row = announce(council, 7, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
     row = seat_queries.by_election(place.id, row.id)
-    assert not run_action(election_actions.count, council.as_("worker1"), place, row, 9, 8, {1: 4, 2: 4}, "")
+    assert not run_action(
+        election_actions.enter_result, council.as_("worker1"), place, row, 9, 8, {1: 4, 2: 4}, ""
+    )
     assert (row.state, kinds(council)[0]) == ("void", "seat.by_election_void")
     row = announce(council, 7, "resident05", "resident06", how="lot")
     assert row.log_root
@@ -185,9 +187,9 @@ def test_tied_by_election_is_void_and_draw_needs_six_dice(council: Council) -> N
     row = seat_queries.by_election(place.id, row.id)
     for wrong in ("", "a", "1", "352714"):
         with refused("not_six_dice"):
-            run_action(election_actions.count, council.as_("worker1"), place, row, 0, 0, {}, wrong)
+            run_action(election_actions.enter_result, council.as_("worker1"), place, row, 0, 0, {}, wrong)
     row = seat_queries.by_election(place.id, row.id)
-    assert run_action(election_actions.count, council.as_("worker1"), place, row, 0, 0, {}, "352164")
+    assert run_action(election_actions.enter_result, council.as_("worker1"), place, row, 0, 0, {}, "352164")
     assert row.winner_id in {council.as_("resident05").id, council.as_("resident06").id}
 
 
@@ -236,7 +238,7 @@ def test_counted_by_election_delay_is_attributed_to_certifiers(council: Council)
     council.pass_days(2)
     row = announce(council, 5, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
-    run_action(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    run_action(election_actions.enter_result, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=61))
     council.tick()
     [late] = [e for e in log_queries.entries_below(place.path, 0, 20) if e.kind == "seat.vacant_overdue"]
@@ -364,7 +366,7 @@ def test_member_can_leave_earlier_than_announced(council: Council, why: str, by_
     row = announce(council, 5, "resident05", "resident06") if by_election != "none" else None
     council.clock.forward(timedelta(days=3))
     if by_election == "certified":
-        run_action(election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
+        run_action(election_actions.enter_result, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
         run_action(election_actions.certify, council.as_("affairs"), place, row)
     sooner = today(council) + timedelta(days=1)
     leave(council, 5, why=why)
@@ -377,7 +379,7 @@ def test_member_can_leave_earlier_than_announced(council: Council, why: str, by_
     if by_election == "announced":
         with refused("by_election_runs"):
             announce(council, 5, "resident07")
-        run_action(election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
+        run_action(election_actions.enter_result, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
         run_action(election_actions.certify, council.as_("affairs"), place, row)
         assert 5 in {m.number for m in queries.members(place.id, today(council))}
 
@@ -398,7 +400,9 @@ def test_by_election_task_reaches_higher_level_offices(council: Council) -> None
     row = announce(council, 5, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
     assert asked() == [["录入补选结果"], [], []]
-    run_action(election_actions.count, council.as_("resident28"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    run_action(
+        election_actions.enter_result, council.as_("resident28"), place, row, 100, 40, {1: 25, 2: 15}, ""
+    )
     assert asked() == [[], ["确认补选结果"], []]
     run_action(election_actions.certify, council.as_("resident29"), place, row)
     assert asked() == [[], [], []]

@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def elect(council: Council, row: ByElection) -> None:
     """The first candidate wins, and that is certified."""
     place = council.founded.place()
-    run_action(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
+    run_action(election_actions.enter_result, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
     run_action(election_actions.certify, council.as_("affairs"), place, row)
 
 
@@ -98,7 +98,9 @@ def test_count_and_certification_apply_to_displayed_by_election(council: Council
     first = announce(council, 5, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
     counting = Person(council.app, "worker1").open(here)
-    run_action(election_actions.count, council.as_("worker1"), place, first, 100, 40, {1: 25, 2: 15}, "")
+    run_action(
+        election_actions.enter_result, council.as_("worker1"), place, first, 100, 40, {1: 25, 2: 15}, ""
+    )
     certifying = Person(council.app, "affairs").open(here)
     run_action(election_actions.void, council.as_("affairs"), place, first, "没有按公告举行")
     announce(council, 5, "resident06", "resident05")
@@ -124,7 +126,7 @@ def test_winner_cannot_certify_and_loser_cannot_void_by_election(council: Counci
     leave(council, 5)
     row = announce(council, 5, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
-    run_action(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    run_action(election_actions.enter_result, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     with refused("own_election"):
         run_action(election_actions.certify, council.as_("resident05"), place, row)
     with refused("own_election"):
@@ -143,7 +145,7 @@ def test_page_asks_for_another_certifier_when_only_certifier_won(council: Counci
     council.tick()
     row = announce(council, 30, "affairs")
     council.clock.forward(timedelta(days=3))
-    run_action(election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
+    run_action(election_actions.enter_result, council.as_("worker1"), place, row, 100, 40, {1: 40}, "")
     for login in ("affairs", "worker1"):
         assert "请联系管理员添加成员" in Person(council.app, login).open(here).text
     run_action(
@@ -198,7 +200,9 @@ def test_candidate_running_by_election_cannot_void_it_or_enter_a_tie(council: Co
     with refused("own_election"):
         run_action(election_actions.void, council.as_("resident06"), place, row, "没有办成")
     with refused("own_election"):  # a tie voids it, and nobody certifies that
-        run_action(election_actions.count, council.as_("resident06"), place, row, 100, 40, {1: 20, 2: 20}, "")
+        run_action(
+            election_actions.enter_result, council.as_("resident06"), place, row, 100, 40, {1: 20, 2: 20}, ""
+        )
     assert "登记为无效" not in Person(council.app, "resident06").open(here).text
     assert "登记为无效" in Person(council.app, "worker1").open(here).text
 

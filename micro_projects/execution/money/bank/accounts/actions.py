@@ -75,7 +75,10 @@ def enter_account(by: Actor, holder: str, details: AccountDetails, now: datetime
 def enter_refund_account(
     by: Actor, project: SubjectRow, pledge: Pledge, details: AccountDetails, now: datetime
 ) -> PayeeAccount:
-    """The account awaits verification. An organisation's account must be in its own name."""
+    """Record the account to which a contribution is refunded.
+
+    The account awaits verification. An organisation's account must be in its own name.
+    """
     permit(by, "bank.enter_refund_account", project.place_id, project.path)
     holder = details.holder
     name_matches = pledge.party != "organisation" or rules.same_name(holder, pledge.name)

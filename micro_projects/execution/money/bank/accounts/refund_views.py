@@ -23,7 +23,7 @@ from micro_projects.web.context import get_actor
 
 
 def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
-    """The current user needs the permission `act` in the project."""
+    """Return the project and its pledge `number`. The current user needs the permission `act` in the project."""
     project = pledge_queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return project, pledge_queries.by_number(project.id, number).pledge

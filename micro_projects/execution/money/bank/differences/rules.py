@@ -53,7 +53,10 @@ class Comparison:
         return Money.sum(self.list_differences(self.not_in_bank))
 
     def list_differences(self, movements: Sequence[Movement]) -> list[Money]:
-        """A movement and a line of the same amount are one sum awaiting a match, so they count once."""
+        """Return the amounts of the unmatched movements and lines.
+
+        A movement and a line of the same amount are one sum awaiting a match, so they count once.
+        """
         in_ledger = Counter(movement.amount.fen for movement in movements)
         at_bank = Counter(line.amount.fen for line in self.not_in_ledger)
         return [Money(abs(fen)) for fen in (in_ledger | at_bank).elements()]

@@ -79,7 +79,10 @@ def receipt(code: str, number: int) -> ResponseReturnValue:
 
 
 def _build_receipt(code: str, number: int) -> Document:
-    """The payment must be paid by the bank, confirmed by the contractor, and not returned or reversed."""
+    """Build a payment's receipt.
+
+    The payment must be paid by the bank, confirmed by the contractor, and not returned or reversed.
+    """
     page = page_queries.load_project_page(code)
     request = project_queries.payment(page.project.id, number)
     status = require_found(payment_queries.bank_status(request.id), refusals.NO_RECEIPT)

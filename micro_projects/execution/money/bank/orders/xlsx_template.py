@@ -98,7 +98,10 @@ class BankTemplate:
 
 
 def read(data: bytes) -> BankTemplate:
-    """The template must be XLSX, in yuan, with columns for the payee's account and the amount."""
+    """Locate the columns of a bank's template.
+
+    The template must be XLSX, in yuan, with columns for the payee's account and the amount.
+    """
     require(data.startswith(b"PK") and b"xl/workbook.xml" in data, NO_FORM)
     for sheet in read_workbook(data).sheets:
         for row, cells in enumerate(sheet.rows[:WITHIN]):

@@ -144,7 +144,10 @@ def _build_statement(
 def _insert_statements(
     statements: Sequence[tuple[BankStatement, Sequence[Columns]]],
 ) -> list[_InsertedStatement]:
-    """Hold back returned payments; return each statement's id, new line count and held lines by id."""
+    """Insert statements and their new lines.
+
+    Hold back returned payments; return each statement's id, new line count and held lines by id.
+    """
     db.session.add_all(statement for statement, _lines in statements)
     db.session.flush()
     keys = iter(bulk.reserve_ids(BankLine, sum(len(new_lines) for _stored, new_lines in statements)))

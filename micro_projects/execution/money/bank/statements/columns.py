@@ -126,7 +126,10 @@ class StatementTable:
 
 
 def find(book: Workbook, told: Mapping[str, str] | None = None) -> StatementTable:
-    """There must be exactly one statement table; `told` holds the user's choices (`STATEMENT` keys)."""
+    """Locate the statement in a workbook.
+
+    There must be exactly one statement table; `told` holds the user's choices (`STATEMENT` keys).
+    """
     closest: list[Headings] = []
     for sheets in book.ways():
         choices = Choices.of(told).recall(sheets)
@@ -328,7 +331,10 @@ def _extract_table(header: Headings, other_sheets: Sequence[Sheet]) -> Statement
 def _apply_choices(
     header: Headings, rows: list[tuple[int, list[str]]]
 ) -> tuple[list[tuple[int, list[str]]], list[Note]]:
-    """Return the rows with notes on the choices. Hidden rows are read: hiding undoes no transaction."""
+    """Leave out rows and replace values as the user chose.
+
+    Return the rows with notes on the choices. Hidden rows are read: hiding undoes no transaction.
+    """
     skipped = header.choices.list_skipped(header.sheet)
     rows = [(number, row) for number, row in rows if number - 1 not in skipped]
     hidden = [

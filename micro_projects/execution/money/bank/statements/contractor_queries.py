@@ -37,7 +37,10 @@ def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
 
 
 def _cites_payment_to(contractor_ids: Collection[int], line: BankLine) -> bool:
-    """A line that returns a payment counts as citing it."""
+    """Return whether a line cites a payment to one of the contractors.
+
+    A line that returns a payment counts as citing it.
+    """
     codes = line.codes.split()
     projects = select(SubjectRow.id).where(
         SubjectRow.kind == "project", SubjectRow.code.in_([code.rpartition("-")[0] for code in codes])

@@ -297,7 +297,10 @@ def _is_zero(cells: Mapping[str, str]) -> bool:
 def _build_statement(
     lines: Sequence[StatementLine], opening: Money | None, closing: Money | None, account_number: str
 ) -> Statement:
-    """The lines must be in order; missing opening and closing balances derive from running ones."""
+    """Build a statement from its lines.
+
+    The lines must be in order; missing opening and closing balances derive from running ones.
+    """
     first = lines[0]
     last = lines[-1]
     if first.balance is not None and last.balance is not None:
@@ -329,7 +332,10 @@ def normalise_sign(text: str) -> str:
 
 
 def _skip_footers(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
-    """Also skip the count row that some banks put below 笔数; the heading `day` spots repeated headings."""
+    """Yield the transaction rows, without footers.
+
+    Also skip the count row that some banks put below 笔数; the heading `day` spots repeated headings.
+    """
     before = ""
     for row in rows:
         first = row.cells["first"]

@@ -56,7 +56,10 @@ def explain(
 def explain_or_propose(
     by: Actor, place: Place, line: BankLine, ground: str, reason: str, now: datetime
 ) -> None:
-    """Above the month's limit, a second person must review it. The caller has checked permission."""
+    """Record why a bank line has no posting.
+
+    Above the month's limit, a second person must review it. The caller has checked permission.
+    """
     _store_explanations(by, place, [_Explanation(line, ground, reason, None)], now)
 
 
@@ -121,7 +124,10 @@ def _store_and_audit(by: Actor, place: Place, explanations: Sequence[_Explanatio
 
 
 def _store_explanations(by: Actor, place: Place, explanations: Sequence[_Explanation], now: datetime) -> int:
-    """Return how many took effect; those in a month over the limit await a second person's review."""
+    """Store explanations of lines without a posting.
+
+    Return how many took effect; those in a month over the limit await a second person's review.
+    """
     db.session.flush()
     review_months = review_queries.find_months_to_review(
         place.id, [explanation.line for explanation in explanations]

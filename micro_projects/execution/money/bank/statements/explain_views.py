@@ -82,7 +82,10 @@ def explain_lines(place: str) -> ResponseReturnValue:
 
 
 def _prefill_search(search_form: FindLinesForm, candidates: Sequence[UnrelatedLine], key: str) -> None:
-    """Use the line's counterparty and the longest non-numeric word of its memo."""
+    """Fill in the search form from a bank line.
+
+    Use the line's counterparty and the longest non-numeric word of its memo.
+    """
     candidate = next((candidate for candidate in candidates if candidate.key == key), None)
     if candidate is not None:
         search_form.who.data = candidate.words.name

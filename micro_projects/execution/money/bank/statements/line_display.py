@@ -83,7 +83,10 @@ def movement(one: Movement) -> str:
 
 
 def prepare_lines(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[LineDisplay]:
-    """The counterparty, memo and notes are included only if `clear`."""
+    """Prepare bank lines and their status for display.
+
+    The counterparty, memo and notes are included only if `clear`.
+    """
     matches = queries.matches([row.line.id for row in rows])
     unreconciled = [row for row in rows if row.line.id not in matches]
     open_movements = ledger_queries.movements(path) if unreconciled else []

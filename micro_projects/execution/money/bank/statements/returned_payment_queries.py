@@ -356,7 +356,10 @@ def matches_saved_together(match: BankMatch) -> Sequence[BankMatch]:
 
 
 def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
-    """A line that paid a whole order as one sum is undone together with all its returns."""
+    """Return the matches that must be undone with these.
+
+    A line that paid a whole order as one sum is undone together with all its returns.
+    """
     first = said[0]
     is_active = BankMatch.undone_at.is_(None)
     line: int | None = first.line_id

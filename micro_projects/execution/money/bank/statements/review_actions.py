@@ -75,7 +75,10 @@ def reject_explanations(
 def _load_for_review(
     by: Actor, place: Place, review_ids: Collection[int], now: datetime
 ) -> list[PendingReview]:
-    """They must still be pending, and the reviewer must be neither their author nor conflicted."""
+    """Return these explanations of bank lines.
+
+    They must still be pending, and the reviewer must be neither their author nor conflicted.
+    """
     permit(by, "bank.review", place.id, place.path)
     require(review_ids, refusals.NO_LINES_TO_REVIEW)
     pending = review_queries.list_pending(place.id, BankReview.id.in_(review_ids))

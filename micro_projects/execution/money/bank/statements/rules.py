@@ -84,7 +84,7 @@ def require_balanced(statement: Statement) -> None:
 
 
 def matches_account_number(given: str, number: str) -> bool:
-    """The number `given` in a file may be masked or empty."""
+    """Return whether two account numbers agree. The number `given` in a file may be masked or empty."""
     visible_parts = re.split(r"[*xX•]+", digits(given))
     if len(visible_parts) == 1:
         return visible_parts[0] in ("", number)
@@ -117,7 +117,10 @@ def line_fingerprints(lines: Sequence[StatementLine]) -> list[str]:
 
 
 def legacy_fingerprints(of: Statement) -> list[list[str]]:
-    """Older releases missed or misread the counterparty, and so may have stored other fingerprints."""
+    """Return other fingerprints that these lines may be stored under.
+
+    Older releases missed or misread the counterparty, and so may have stored other fingerprints.
+    """
     plain = [line_fingerprints(lines) for lines in of.former if lines != of.lines]
     if not of.either_side or all(line.serial for line in of.lines):
         return plain

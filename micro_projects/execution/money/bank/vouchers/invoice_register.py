@@ -12,7 +12,7 @@ HEADINGS = (*_INVOICE.split(), *_CLAIM.split())
 
 
 def build_row(one: RegisterRow, state: str) -> list[Cell]:
-    """Unknown values are left blank."""
+    """Return an invoice's row in the exported register. Unknown values are left blank."""
     request = one.request
     invoice = one.invoice
     if receipt := one.receipt:

@@ -89,7 +89,10 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
-    """A second person confirms. If the entry recorded a repaid advance, that advance is owed again."""
+    """Confirm a reversal and write the opposite postings.
+
+    A second person confirms. If the entry recorded a repaid advance, that advance is owed again.
+    """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     entry = queries.income_entry(cycle.id, number)
     reversal = require_found(entry.open, rules.NOT_OPEN)

@@ -141,7 +141,10 @@ def income_entry(cycle_id: int, number: int) -> IncomeEntry:
 
 
 def may_confirm(by: Actor | None, cycle: Cycle, typed: IncomeEntry, now: datetime) -> bool:
-    """The proposer and the recused may not; reversing a top-up or a return needs district staff."""
+    """Return whether `by` may confirm the reversal.
+
+    The proposer and the recused may not; reversing a top-up or a return needs district staff.
+    """
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     office = typed.first.subject.kind == "project" or by.holds(frozenset({"district"}), cycle.path)
@@ -176,7 +179,7 @@ def find_confirmers(made: IncomeReversal, about: SubjectRow, now: datetime) -> s
 def _iter_eligible_confirmers(
     reversal: IncomeReversal, subject: SubjectRow, roles: Sequence[str], now: datetime
 ) -> Iterator[int]:
-    """Leave out the proposer, recused people and administrators."""
+    """Yield the ids of the people who may confirm. Leave out the proposer, recused people and administrators."""
     for person_id in {holder.person_id for holder in people_queries.holders(subject.path, now, roles)} - {
         reversal.proposed_by
     }:

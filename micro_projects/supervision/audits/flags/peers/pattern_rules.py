@@ -60,7 +60,10 @@ def group_by_party(cases: Iterable[Case]) -> dict[Party, list[Case]]:
 
 
 def find_patterns(cases: Sequence[Case], least: float, describe: Callable[[float], str]) -> list[Lead]:
-    """Every value from `least` up is tried as the cut-off, so there is no threshold to stay below."""
+    """Return the parties with improbably many high values.
+
+    Every value from `least` up is tried as the cut-off, so there is no threshold to stay below.
+    """
 
     @cache
     def sort_values(kinds: frozenset[str] | None) -> list[float]:
