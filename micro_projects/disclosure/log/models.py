@@ -69,7 +69,8 @@ class LogEntry(Base):
 
     __tablename__ = "log_entry"
     __table_args__ = (
-        Index("ix_log_entry_subject", "subject_kind", "subject_id"),
+        # With the time, each of a project's updates finds its own entry without reading all the others.
+        Index("ix_log_entry_subject", "subject_kind", "subject_id", "issued_at"),
         Index("ix_log_entry_path", "path"),
         Index("ix_log_entry_kind_log_id_index", "kind", "log_id", "index"),
         index_not_null("ix_log_entry_supersedes", "supersedes", "log_id"),
