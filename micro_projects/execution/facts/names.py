@@ -1,20 +1,16 @@
 """How far two typed names agree. That can raise a question, but never decides whose money it is."""
 
-from functools import lru_cache
-
 from micro_projects.execution.money.invoices.identity import strip_legal_form
-
-_reduce = lru_cache(maxsize=4096)(strip_legal_form)
 
 
 def is_same_name(name: str, other: str) -> bool:
     """Return whether they differ at most in spacing, script or legal form."""
-    return bool(name) and (name == other or _reduce(name) == _reduce(other) != "")
+    return bool(name) and (name == other or strip_legal_form(name) == strip_legal_form(other) != "")
 
 
 def is_part_of_other(name: str, other: str, least: int = 1) -> bool:
     """Return whether one, of at least this many characters, stands inside the other."""
-    short, long = sorted((_reduce(name), _reduce(other)), key=len)
+    short, long = sorted((strip_legal_form(name), strip_legal_form(other)), key=len)
     return len(short) >= least and short in long
 
 

@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from datetime import date
 from difflib import SequenceMatcher
+from functools import lru_cache
 from unicodedata import normalize
 
 from micro_projects.kernel.chinese import to_simplified
@@ -36,13 +37,17 @@ def normalize_name(name: str) -> str:
     return re.sub(r"[\W_]", "", to_simplified(normalize("NFKC", name))).casefold()
 
 
+@lru_cache(maxsize=4096)
 def strip_legal_form(name: str) -> str:
     """Return a normalised name without words such as "Co., Ltd."."""
     return _LEGAL_FORM.sub("", normalize_name(name))
 
 
+@lru_cache(maxsize=4096)
 def split_number(number: str) -> tuple[str, str]:
     """Return a number's letters and digits, reading O, I and L beside a digit as 0 and 1."""
+    if number.isascii() and number.isdigit():
+        return "", number
     plain = re.sub("[^0-9A-Z]", "", normalize("NFKC", number).upper()).removeprefix("NO")
     plain = re.sub("[OIL]*[0-9][0-9OIL]*", lambda run: run[0].translate(_LOOKALIKES), plain)
     return re.sub("[0-9]", "", plain), re.sub("[A-Z]", "", plain)
