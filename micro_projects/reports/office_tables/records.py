@@ -10,10 +10,9 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import Select, select
 
-from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.facts.rules import MOVING_MONEY
 from micro_projects.execution.money.funds.cashbook import queries as cashbook_queries
-from micro_projects.execution.money.funds.cashbook.rules import KINDS, Entry, build_cashbook
+from micro_projects.execution.money.funds.cashbook.rules import KINDS, build_cashbook
 from micro_projects.execution.money.funds.statement.calculation import ProjectTotals
 from micro_projects.execution.papers.facts import STANDS, select_public
 from micro_projects.execution.papers.models import Paper, PaperLine
@@ -187,13 +186,12 @@ def _describe_money(row: ProjectRow, account: ProjectTotals | None) -> Values:
 
 def _list_movements(scope: Scope, period: Period, *, only_payments: bool) -> Iterator[Record]:
     """Join the communities' cash books. Among payments alone, a refund is a negative one."""
-    entries: list[tuple[int, Entry]] = []
-    for community in scope.communities:
-        if cycle := cycle_queries.find(community.code, scope.year):
-            book = build_cashbook(
-                cashbook_queries.list_entries(cycle), until=period.last_day + timedelta(days=1)
-            )
-            entries += ((community.id, line.entry) for line in book.lines)
+    booked, until = cashbook_queries.load_entries(scope.select_cycles()), period.last_day + timedelta(days=1)
+    entries = [
+        (community.id, line.entry)
+        for community in scope.communities
+        for line in build_cashbook(booked[community.id], until=until).lines
+    ]
     numbers = select(Paper.id, select_public(Paper.document_number)).where(
         Paper.project_id.in_(scope.select_subjects("project")),
         Paper.kind.in_(MOVING_MONEY),

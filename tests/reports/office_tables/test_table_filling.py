@@ -1,5 +1,6 @@
 """An office's table, from its upload to each month's copy."""
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from io import BytesIO
 from zipfile import ZipFile
@@ -9,10 +10,13 @@ from openpyxl import load_workbook
 from sqlalchemy import func, select
 
 from builders import ledgers, papers
+from builders.cycles import dates
 from builders.office_tables import TablePages, make_blank, make_table, read_case, read_rows, read_sheet
 from builders.papers import FIRM, line, paper, record
 from micro_projects.community.people import queries as people_queries
-from micro_projects.community.places.queries import communities
+from micro_projects.community.places.queries import communities, place
+from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.imported.actions import import_projects
@@ -21,10 +25,12 @@ from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.opening_actions import confirm_balances
 from micro_projects.execution.imported.planning import plan_import
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Holding
 from micro_projects.kernel.money import Money
 from micro_projects.reports.office_tables.models import OfficeTable, TypedCell
 from micro_projects.tables import Choices
 from micro_projects.web.transactions import begin_write
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -166,6 +172,25 @@ def test_receipts_and_payments_run_on_from_last_months_balance(ramp, staff, clie
     assert (rows[3][2], rows[3][6]) == ("上月结转", opening[6])
     assert rows[4][2:7] == ["小区无障碍坡道 付款", FIRM, None, 64_780, opening[6] - 64_780]
     assert rows[5][2:7] == ["本月合计", None, 0, 64_780, closing[6]]
+
+
+@pytest.mark.each_database
+def test_a_subdistricts_receipts_and_payments_take_the_queries_of_one_community(ramp):
+    officer, month = TablePages(ramp, "officer", "FT"), month_of(ramp)
+    table = officer.add(make_blank("日期|社区|摘要|收入|支出|余额"), span="year")
+    with record_statements() as of_one:
+        *alone, _total = read_rows(officer.download(table, month), 4)
+    neighbour, moderator = place("FT-XM"), ramp.as_("moderator")
+    moderator = replace(moderator, holdings=(Holding("moderator", neighbour.id, neighbour.path),))
+    with begin_write() as now:
+        cycle = cycle_actions.plan(moderator, neighbour, 2026, Ruleset(pool=700_000_00), dates(now), now)
+        cycle_actions.apply_council_decision(cycle.id, True, moderator, now)
+        cycle_actions.open_cycle(ramp.as_("officer"), cycle, now)
+    with record_statements() as of_two:
+        *earlier, grant, _total = read_rows(officer.download(table, month), 4)
+    assert earlier == alone
+    assert grant[1:] == [neighbour.name, "核定年度资金", 700_000, None, alone[-1][5] + 700_000]
+    assert len(of_two) == len(of_one)
 
 
 @pytest.mark.each_database

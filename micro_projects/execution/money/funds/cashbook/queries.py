@@ -1,7 +1,7 @@
 """Every receipt and payment of a year's money, in a constant number of queries."""
 
 import json
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
@@ -19,7 +19,7 @@ from micro_projects.execution.facts.rules import MOVING_MONEY, sort_facts
 from micro_projects.execution.money.bank.models import BankLine, BankMatch, OrderedPayment, PaymentOrder
 from micro_projects.execution.money.funds.cashbook.rules import Entry
 from micro_projects.execution.money.funds.income_reversals.filter_queries import is_not_reversed
-from micro_projects.execution.money.funds.instalments.queries import list_instalments
+from micro_projects.execution.money.funds.instalments.queries import list_received
 from micro_projects.execution.money.funds.models import LedgerAccount, Posting
 from micro_projects.execution.money.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.money.funds.real_days import to_day
@@ -44,33 +44,41 @@ class _TypingDays(NamedTuple):
 
 def list_entries(first_batch: Cycle) -> list[Entry]:
     """Return the entries of all batches of a year, in no order. `rules.build_cashbook` chooses among them."""
-    cycle_ids = select_year_ids(first_batch.id)
+    return load_entries(select_year_ids(first_batch.id))[first_batch.place_id]
+
+
+def load_entries(cycle_ids: Select[int]) -> dict[int, list[Entry]]:
+    """Like `list_entries`, by community, given the batches that several have in one year."""
     project_ids = select(SubjectRow.id).where(
         SubjectRow.kind == Project.KIND, SubjectRow.cycle_id.in_(cycle_ids)
     )
-    names = select(Project.id, SubjectRow.code, Project.title).join_from(
+    names = select(Project.id, SubjectRow.place_id, SubjectRow.code, Project.title).join_from(
         Project, SubjectRow, SubjectRow.id == Project.id
     )
-    projects = {
-        row.id: {"project_code": row.code, "project_title": row.title}
-        for row in db.session.execute(names.where(Project.id.in_(project_ids)))
-    }
-    instalments = (
-        Entry(row.happened_on, "instalment", row.amount, to_day(row.recorded_at), number=row.number)
-        for row in list_instalments(first_batch.id)
-        if row.confirmed
-    )
-    about = [*_list_booked(cycle_ids), *_list_facts(project_ids), *_list_sent_refunds(project_ids)]
-    return [*instalments, *(entry._replace(**projects.get(key, {})) for key, entry in about)]
+    projects, places = {}, {}
+    for key, place_id, code, title in db.session.execute(names.where(Project.id.in_(project_ids))):
+        projects[key], places[key] = {"project_code": code, "project_title": title}, place_id
+    entries: dict[int, list[Entry]] = defaultdict(list)
+    for row, place_id in list_received(cycle_ids):
+        typed_on = to_day(row.recorded_at)
+        entries[place_id].append(
+            Entry(row.happened_on, "instalment", row.amount, typed_on, number=row.number)
+        )
+    of_projects = (*_list_facts(project_ids), *_list_sent_refunds(project_ids))
+    about = (*_list_booked(cycle_ids), *((places[key], key, entry) for key, entry in of_projects))
+    for place_id, key, entry in about:
+        entries[place_id].append(entry._replace(**projects.get(key, {})))
+    return entries
 
 
-def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
-    """Return the postings by which money enters or leaves the year, other than through a project's payees."""
+def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, int, Entry]]:
+    """Return (community id, subject id, entry) for money that enters or leaves the year other than through payees."""
     credit, debit = aliased(LedgerAccount), aliased(LedgerAccount)
     comes_in = credit.kind.in_(_SOURCES)
     query = (
         select(Posting, comes_in, func.coalesce(TopUp.recorded_at, Posting.at))
-        .add_columns(func.coalesce(Pledge.name_told, TopUp.donor_told))
+        .add_columns(func.coalesce(Pledge.name_told, TopUp.donor_told), SubjectRow.place_id)
+        .join_from(Posting, SubjectRow, SubjectRow.id == Posting.cycle_id)
         .join(credit, credit.id == Posting.credit_id)
         .join(debit, debit.id == Posting.debit_id)
         .outerjoin(TopUp, (TopUp.id == Posting.voucher_id) & Posting.act.in_(TOP_UP_ACTS))
@@ -83,16 +91,16 @@ def _list_booked(cycle_ids: Select[int]) -> Iterable[tuple[int, Entry]]:
     rows = db.session.execute(query).all()
     has_older_return = any(row[0].act == "remit" and not row[0].happened_at for row in rows)
     logged_days = _load_return_days(cycle_ids) if has_older_return else {}
-    entries: dict[object, tuple[int, Entry]] = {}
-    for posting, is_receipt, recorded_at, party in rows:
+    entries: dict[tuple[int, object], tuple[int, Entry]] = {}
+    for posting, is_receipt, recorded_at, party, place_id in rows:
         day = to_day(posting.happened_at or posting.at)
         if not posting.happened_at:
             day = logged_days.get((posting.cycle_id, posting.number), day)
-        key = _identify_transaction(posting, day)
+        key = place_id, _identify_transaction(posting, day)
         amount = posting.amount if is_receipt else -posting.amount
         amount += entries[key][1].amount if key in entries else ZERO
         entries[key] = posting.subject_id, Entry(day, posting.act, amount, to_day(recorded_at), party or "")
-    return [(subject_id, entry) for subject_id, entry in entries.values() if entry.amount]
+    return [(key[0], subject_id, entry) for key, (subject_id, entry) in entries.items() if entry.amount]
 
 
 def _identify_transaction(posting: Posting, day: date) -> object:

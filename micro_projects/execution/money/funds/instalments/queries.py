@@ -27,6 +27,13 @@ def list_instalments(cycle_id: int) -> Sequence[Instalment]:
     return db.session.scalars(query.order_by(Instalment.happened_on, Instalment.number)).all()
 
 
+def list_received(cycle_ids: Select[int]) -> Sequence[tuple[Instalment, int]]:
+    """Return those that count, in the order of arrival, each with its community's id."""
+    query = select(Instalment, SubjectRow.place_id).join(SubjectRow, SubjectRow.id == Instalment.cycle_id)
+    query = query.where(Instalment.cycle_id.in_(cycle_ids), _IS_LIVE, Instalment.confirmed.is_(True))
+    return db.session.execute(query.order_by(Instalment.happened_on, Instalment.number)).all()
+
+
 def sum_received(cycle_ids: Sequence[int] | Select[int]) -> Money:
     query = select(func.sum(Instalment.amount)).where(Instalment.cycle_id.in_(cycle_ids), _IS_LIVE)
     return db.session.scalar(query.where(Instalment.confirmed.is_(True))) or ZERO
