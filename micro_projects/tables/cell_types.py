@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from datetime import date, datetime
-from functools import partial
+from functools import lru_cache, partial
 from typing import Any
 
 from micro_projects.kernel import text
@@ -231,10 +231,16 @@ def _require_single_number(value: Value, message: str) -> None:
 
 def _get_yuan_multiplier(cell_text: str, heading: str) -> int:
     """Use the cell's unit, else the heading's. Raises `CellError` for an unsupported unit."""
-    if unsupported_unit := other_unit(heading):
-        raise CellError(OTHER_UNIT, unsupported_unit)
+    usual = _read_heading_multiplier(heading)
     if cell_text.endswith(("万", "元")):  # zh only
         return _WAN if "万" in cell_text else 1  # zh only
+    return usual
+
+
+@lru_cache(maxsize=64)
+def _read_heading_multiplier(heading: str) -> int:
+    if unsupported_unit := other_unit(heading):
+        raise CellError(OTHER_UNIT, unsupported_unit)
     unit = re.sub("(?<=元)[/／].*", "", without_limit(heading))  # zh only
     return _WAN if "万" in unit else 1000 if "千元" in unit else 1  # zh only
 

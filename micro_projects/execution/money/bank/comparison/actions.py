@@ -42,7 +42,7 @@ def record_comparison(
     `dropped` are the amounts of the lines that the auditor chose to leave out.
     """
     permit(by, "bank.compare", cycle.place_id, cycle.path)
-    found = queries.compare_year(cycle, lines)
+    found = queries.compare_year(cycle, queries.list_payments(cycle), lines)
     counts = {name: len(rows) for name, rows in found._asdict().items()} | {"left_out": len(dropped)}
     left_out = Money(sum(abs(amount.fen) for amount in dropped))
     facts = {

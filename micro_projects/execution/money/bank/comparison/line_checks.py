@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from hashlib import sha256
 
 from micro_projects.execution.money.bank.comparison.line_rules import PAYMENT, REFUND
@@ -18,14 +19,14 @@ STANDS_OUT = N_("与账簿一致，但另有备注或有相同的行")
 OPTIONS = (PAYMENT, REFUND, LEAVE_OUT)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Check:
     """Lines that are asked about for one reason. One answer can stand for all that have none of their own."""
 
     why: str
     lines: Sequence[ListLine]
 
-    @property
+    @cached_property
     def label(self) -> str:
         """What the common answer is stored under. It lapses when the lines change, so covers none unseen."""
         return sha256(repr((self.why, self.lines)).encode()).hexdigest()[:16]

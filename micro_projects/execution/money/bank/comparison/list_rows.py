@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
@@ -88,7 +88,7 @@ def read_sheet(found: Headings, year: int, today: date) -> SheetRows:
         if isinstance(read, Entry) and read.on and read.on > today:
             read = Fault(row.line, csv.LATER, {"typed": read.on.isoformat()})
         if isinstance(read, Entry):
-            result.entries.append(replace(read, is_remarked=row.line - 1 in remarked))
+            result.entries.append(replace(read, is_remarked=True) if row.line - 1 in remarked else read)
         elif isinstance(read, Note):
             result.passed[row.line] = read
         else:
@@ -98,13 +98,14 @@ def read_sheet(found: Headings, year: int, today: date) -> SheetRows:
     return result
 
 
-def measure_rows(found: Headings) -> dict[int, tuple[Value, Money]]:
+def measure_rows(found: Headings, only: Collection[int] | None = None) -> dict[int, tuple[Value, Money]]:
     """Return the day cell and amount of each zero-based row that may be a payment, even if it is ignored.
 
-    An amount that cannot be read is zero.
+    An amount that cannot be read is zero. `only` limits the rows.
     """
     unskipped = replace(found, choices=replace(found.choices, skipped={}))
-    records = _find_records(unskipped, SheetRows())
+    needs_records = only is None or any(index >= found.below for index in only)
+    records = _find_records(unskipped, SheetRows()) if needs_records else {}
     formats = {
         at: ColumnFormat(headings.with_unit(found, at), found.sheet.typed)
         for key, at in found.places.items()
@@ -113,6 +114,8 @@ def measure_rows(found: Headings) -> dict[int, tuple[Value, Money]]:
     measured = {}
     # The heading row is a choice too, and may have payments above it.
     for index in (*range(found.below), *records):
+        if only is not None and index not in only:
+            continue
         row = found.sheet.rows[index]
         day = _get_cell(row, found.places.get("on", found.places.get("day")))
         amounts = (read_any_amount(_get_cell(row, at), cell_format) for at, cell_format in formats.items())
@@ -135,7 +138,7 @@ def _list_dropped(found: Headings, result: SheetRows) -> list[Money]:
         and cell_types.as_text(_get_cell(found.sheet.rows[line - 1], found.places.get(key)))
         in meanings.get(key, ())
     }
-    return [amount for index, (_, amount) in measure_rows(found).items() if index in chosen]
+    return [amount for _day, amount in measure_rows(found, chosen).values()]
 
 
 def _is_void(row: LeftOut) -> bool:

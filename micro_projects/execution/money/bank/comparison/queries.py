@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cache
 
 from sqlalchemy import select
 
@@ -14,7 +15,6 @@ from micro_projects.execution.money.bank.comparison import rules
 from micro_projects.execution.money.bank.queries import PAID_OUT
 from micro_projects.execution.money.bank.rules import Movement, without_undone
 from micro_projects.execution.money.bank.statements import ledger_queries
-from micro_projects.extensions import db
 
 
 def list_payments(cycle: Cycle) -> list[Movement]:
@@ -22,17 +22,18 @@ def list_payments(cycle: Cycle) -> list[Movement]:
     cycles = select(SubjectRow.id).filter_by(kind=Cycle.KIND, place_id=cycle.place_id)
     rows = [
         row
-        for cycle_id in db.session.scalars(cycles).all()
-        for row in ledger_queries.of_cycle(cycle_id)
+        for row in ledger_queries.of_cycles(cycles)
         if row.act in (*PAID_OUT, "paper", "reverse", "reclaim") and not row.refund_id
     ]
     names = ledger_queries.load_contractor_indexes({row.subject_id for row in rows})
     return without_undone(ledger_queries.group_into_movements(rows, names, {}))
 
 
-def compare_year(cycle: Cycle, lines: Sequence[rules.ListLine]) -> rules.Comparison:
-    """Compare the payments of all the year's batches. A line that another year's project explains is left out."""
-    found = rules.compare(list_payments(cycle), lines, name_index)
+def compare_year(
+    cycle: Cycle, payments: Sequence[Movement], lines: Sequence[rules.ListLine]
+) -> rules.Comparison:
+    """Compare those of `list_payments` that are the year's. A line that another year's project explains is left out."""
+    found = rules.compare(payments, lines, cache(name_index))
     codes = {batch.code for batch in list_batches(cycle.place_id, cycle.year)}
 
     def is_of_year(payment: Movement) -> bool:

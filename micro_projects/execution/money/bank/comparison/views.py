@@ -45,14 +45,15 @@ def compare_payments(place: str, year: int) -> ResponseReturnValue:
         return render(), 422
     data, token = pending_files.read_upload(form.file, f"payments:{cycle.code}")
     choices = read_column_choices(PAYMENT_LIST)
-    refunds = {payment.amount for payment in queries.list_payments(cycle) if payment.amount > ZERO}
+    payments = queries.list_payments(cycle)
+    refunds = {payment.amount for payment in payments if payment.amount > ZERO}
     try:
         listed = read_list(data, year, now().astimezone(ZONE).date(), choices, refunds)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return render(token=token, column_questions=build_questions(refused, choices)), 422
     if listed.is_settled:
-        listed = check_lines(listed, queries.compare_year(cycle, listed.sorting.lines))
+        listed = check_lines(listed, queries.compare_year(cycle, payments, listed.sorting.lines))
     render = partial(
         render, token=token, column_questions=build_questions(listed, choices), listed=listed, word_note=note
     )
@@ -60,7 +61,7 @@ def compare_payments(place: str, year: int) -> ResponseReturnValue:
         return render(faults=format_faults(listed.faults)[:MOST_FAULTS], most_singly=MOST_SINGLY), 422
     lines = listed.sorting.lines
     if request.form.get("look"):
-        found = queries.compare_year(cycle, lines)
+        found = queries.compare_year(cycle, payments, lines)
         return render(found=found, notes=map(note, listed.notes))
     with publish() as at:
         actions.record_comparison(get_actor(), cycle, lines, listed.dropped, sha256(data).hexdigest(), at)

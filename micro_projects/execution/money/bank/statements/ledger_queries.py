@@ -169,6 +169,10 @@ def of_cycle(cycle_id: int) -> list[BankPosting]:
     return _load_bank_postings(*_select_cycle_postings(cycle_id))
 
 
+def of_cycles(cycle_ids: Select[int]) -> list[BankPosting]:
+    return _load_bank_postings(_select_bank_postings().where(Posting.cycle_id.in_(cycle_ids)), {})
+
+
 @built_once
 def _select_cycle_postings(cycle_id: int) -> Executable:
     return _select_bank_postings().where(Posting.cycle_id == cycle_id)
