@@ -9,7 +9,6 @@ from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.balances import Balance, Standing
 from micro_projects.execution.facts.case import Setting, find_notice_end, find_retention_end
 from micro_projects.execution.facts.fact import ProjectFact
-from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.funds.real_days import to_day
 from micro_projects.execution.papers.settings import load_settings
 from micro_projects.execution.project.models import Project
@@ -18,9 +17,9 @@ from micro_projects.kernel.money import Money
 from micro_projects.web import context, formatting
 
 
-def advise(project: Project, supervisors: Sequence[str] = ()) -> list[str]:
+def advise(project: Project, known: Sequence[ProjectFact], supervisors: Sequence[str] = ()) -> list[str]:
     """Return what the rules need before the project's next papers are signed."""
-    setting, known = load_settings([project.id])[project.id], load_project_facts(project.id)
+    setting = load_settings([project.id])[project.id]
     standing, today = rules.add_up(known), to_day(context.now())
     advice = []
     if variation := open_variation(project.id):

@@ -65,7 +65,9 @@ def confirm(
     for paper in papers:
         _require_no_private_number(paper)
     replaced = {paper.replaces_id for paper in papers} - {paper.withdraws_id for paper in papers}
-    require(not queries.list_papers(Paper.id.in_(replaced - {None}), facts.STANDS), refusals.STILL_COUNTS)
+    require(
+        not queries.list_bare_papers(Paper.id.in_(replaced - {None}), facts.STANDS), refusals.STILL_COUNTS
+    )
     expected = deals.list_expected(project.id, papers)
     standing = rules.add_up(expected)
     may_overdraw = any(paper.withdraws_id or rules.KINDS[paper.kind].gives_back for paper in papers)

@@ -23,8 +23,12 @@ NEW: Final = 2**31 - 1
 
 def list_expected(project_id: int, waiting: Collection[Paper]) -> list[ProjectFact]:
     """Return the project's facts as if these entered papers were confirmed."""
+    return add_waiting(load_project_facts(project_id), waiting)
+
+
+def add_waiting(known: Sequence[ProjectFact], waiting: Collection[Paper]) -> list[ProjectFact]:
     withdrawn = {paper.withdraws_id for paper in waiting} - {None}
-    kept = [fact for fact in load_project_facts(project_id) if fact.paper_id not in withdrawn]
+    kept = [fact for fact in known if fact.paper_id not in withdrawn]
     return [*kept, *(to_fact(paper) for paper in waiting if not paper.withdraws_id)]
 
 

@@ -21,6 +21,7 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.names import is_same_name
+from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.papers import actions, deals, pile_queries, queries, refusals, signers
 from micro_projects.execution.papers.forms import MOST_LINES, PaperForm, read_values
 from micro_projects.execution.papers.models import Paper, PaperScan
@@ -66,7 +67,9 @@ class Entry:
         self.form = EntryForm() if is_posted else EntryForm(formdata=None)
         self.parts: list[PaperForm] = []
         self.form.parts = self.parts
-        self._papers = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
+        posted = (value for name, value in request.form.items() if name.endswith("-paper_id"))
+        named_ids = [*(paper.id for paper in sources), *_parse_ids(posted if is_posted else ())]
+        self._papers = queries.load_editable(project.id, named_ids)
         self._load_choices()
         if is_posted:
             names = (
@@ -92,22 +95,24 @@ class Entry:
 
     def _load_choices(self) -> None:
         roles = signers.list_usual_signers(self.project, context.now())
-        earlier = (row.person_id for paper in self._papers.values() for row in paper.signers if not row.name)
-        ids = list(dict.fromkeys([*roles, *filter(None, earlier)]))
+        earlier, findings = queries.list_earlier_choices(self.project.id)
+        ids = list(dict.fromkeys([*roles, *earlier]))
         names = people_queries.names(ids)
         self.supervisors = [names[key] for key, role in roles.items() if role == "supervisor"]
         self._signers = {
             key: _LABEL.format(names[key], _(ROLES[roles[key]])) if key in roles else names[key]
             for key in ids
         }
-        findings = {
-            *parties.open_findings(self.project),
-            *(paper.finding_id for paper in self._papers.values()),
-        }
-        query = select(SubjectRow.id, SubjectRow.code).filter_by(kind="finding")
-        self._findings = dict(db.session.execute(query.where(SubjectRow.id.in_(findings - {None}))).all())
+        findings.update(parties.open_findings(self.project))
+        query = (
+            select(SubjectRow.id, SubjectRow.code)
+            .filter_by(kind="finding")
+            .where(SubjectRow.id.in_(findings))
+        )
+        self._findings = dict(db.session.execute(query).all()) if findings else {}
         waiting = [paper for paper in self._papers.values() if paper.entered_at and not paper.confirmed_at]
-        self.expected = rules.sort_facts(deals.list_expected(self.project.id, waiting))
+        self.known = load_project_facts(self.project.id)
+        self.expected = rules.sort_facts(deals.add_waiting(self.known, waiting))
         self.standing = rules.add_up(self.expected)
         self._payer = queries.find_latest_payer(self.project.place_id)
 
@@ -209,7 +214,7 @@ class Entry:
         """Return the papers as typed, with their scans attached. Call it in the write transaction."""
         project, papers = self.project, list[Paper]()
         used = [part for part in self.parts if part.is_used] if only is None else only
-        sources = {str(paper.id): paper for paper in queries.list_papers(Paper.project_id == project.id)}
+        sources = queries.load_editable(project.id, _parse_ids(part.paper_id.data for part in used))
         _require_unchanged(used, sources)
         for part in used:
             source = sources.get(part.paper_id.data)
@@ -252,6 +257,10 @@ class Entry:
             paper.scans = [PaperScan(file_id=key) for key in file_ids]
             papers.append(paper)
         return papers
+
+
+def _parse_ids(values: Iterable[str | None]) -> list[int]:
+    return [int(value) for value in values if value and re.fullmatch("[0-9]{1,9}", value)]
 
 
 def _find_own_draft(part: PaperForm, printed: Iterable[Paper | None]) -> Paper | None:

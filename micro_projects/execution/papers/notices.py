@@ -62,7 +62,9 @@ class Source(NamedTuple):
 def load_sources(project: Project) -> dict[str, Source]:
     """Return the latest paper that calls for each kind of notice."""
     sources = {}
-    for paper in queries.list_papers(Paper.project_id == project.id, Paper.kind.in_(_SOURCES), facts.STANDS):
+    for paper in queries.list_bare_papers(
+        Paper.project_id == project.id, Paper.kind.in_(_SOURCES), facts.STANDS
+    ):
         if paper.kind == "account" and paper.day:
             known = load_project_facts(project.id)
             then = rules.add_up(known, paper.day)
@@ -123,10 +125,10 @@ def post_notices(
 
 def _void_untrue_progress(project: Project, now: datetime) -> None:
     """Mark each progress notice that counted a payment whose paper has since been withdrawn or replaced."""
-    fresh = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at == now)
+    fresh = queries.list_bare_papers(Paper.project_id == project.id, Paper.confirmed_at == now)
     if wrong_ids := [paper.corrects_id for paper in fresh if paper.corrects_id]:
         kept = {(paper.replaces_id, paper.day, paper.amount, paper.withheld) for paper in fresh}
-        for paper in queries.list_papers(Paper.id.in_(wrong_ids), Paper.kind.in_(rules.MOVING_MONEY)):
+        for paper in queries.list_bare_papers(Paper.id.in_(wrong_ids), Paper.kind.in_(rules.MOVING_MONEY)):
             if (paper.id, paper.day, paper.amount, paper.withheld) in kept:
                 continue
             for notice in log_queries.of_subject(project.id):
@@ -146,7 +148,7 @@ def _add_marks(message: Sentence, project: Project, accepted: Source | None) -> 
 
 
 def _is_withdrawn(paper: Paper) -> bool:
-    return not queries.list_papers(Paper.id == paper.id, facts.STANDS)
+    return not queries.list_bare_papers(Paper.id == paper.id, facts.STANDS)
 
 
 def _list_facts(project: Project, paper: Paper, standing: Standing) -> dict[str, object]:
@@ -201,7 +203,7 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     known = load_project_facts(project.id)
     eve, last_day = (at.astimezone(ZONE).date() - timedelta(days=1) for at in (start, end))
     before, after = rules.add_up(known, eve), rules.add_up(known, last_day)
-    confirmed = queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None))
+    confirmed = queries.list_bare_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None))
     entered_on = max(filter(None, (paper.entered_at for paper in confirmed))).astimezone(ZONE).date()
     updates = MonthUpdates(project, start, end)
     message = build_message(

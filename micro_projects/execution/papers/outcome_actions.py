@@ -101,7 +101,7 @@ def disclose_outcomes(
     _store_doubts(project, current)
     moved = _find_moved(current, logged)
     news: dict[Paper, list[Outcome]] = defaultdict(list)
-    for paper in queries.list_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None)):
+    for paper in queries.list_bare_papers(Paper.project_id == project.id, Paper.confirmed_at.is_not(None)):
         outcomes, rows = list_public(current.get(paper.id, ())), {row.code: row for row in logged[paper.id]}
         if is_logged(outcomes, rows.values()) and not (outcomes and paper.id in answered):
             continue

@@ -15,7 +15,6 @@ from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.outcome_queries import load_outcomes
 from micro_projects.execution.facts.outcomes import RULES
-from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.on_screen.procurement import rescope_actions
 from micro_projects.execution.papers import advice, queries, review, sheets, signers
 from micro_projects.execution.papers.display import describe_values
@@ -89,6 +88,7 @@ class PapersPage:
     @cached_property
     def open_questions(self) -> list[QuestionForm]:
         """The published breaches and missing papers."""
+        queries.load_answers(self.published)
         return [
             QuestionForm.build(self.papers[paper_id], outcome, is_published=True)
             for paper_id, outcomes in self.published.items()
@@ -109,7 +109,7 @@ class PapersPage:
         replaced = queries.list_papers(Paper.id.in_({row.replaces_id for row in nearby})) if nearby else []
         people = {key for paper in (*rows, *nearby) for key in (paper.entered_by, paper.confirmed_by)}
         people |= {signer.person_id for paper in (*rows, *nearby) for signer in paper.signers}
-        known, today = load_project_facts(project.id), context.now().astimezone(ZONE).date()
+        known, today = entry.known, context.now().astimezone(ZONE).date()
         standing = rules.add_up(known)
         payables = list_payables(standing, today, is_terminated=project.state == "terminated")
         defaults = {"is_editing": False, "opened": "", "review_errors": None, "answer_errors": None}
@@ -130,7 +130,7 @@ class PapersPage:
             by_id=self.papers | {paper.id: paper for paper in replaced},
             names=people_queries.names(list(filter(None, people))),
             files=file_queries.by_ids(scan.file_id for paper in (*rows, *nearby) for scan in paper.scans),
-            advice=advice.advise(project, entry.supervisors),
+            advice=advice.advise(project, known, entry.supervisors),
             may_post_update=may(get_actor(), "inspection.post_photo", project.place_id, project.path),
             may_rescope=self._may_rescope(),
             KINDS=rules.KINDS,

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from datetime import date
 
-from sqlalchemy import ColumnElement, select
-from sqlalchemy.orm import aliased, selectinload
+from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import aliased, joinedload, selectinload
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.facts import rules
 from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.papers import facts, refusals
-from micro_projects.execution.papers.models import Paper
+from micro_projects.execution.papers.models import Paper, PaperSigner
 from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -29,6 +29,33 @@ def list_papers(*conditions: ColumnElement[bool]) -> list[Paper]:
     return sort_papers(
         db.session.scalars(select(Paper).where(*conditions).options(*map(selectinload, parts))).all()
     )
+
+
+def list_bare_papers(*conditions: ColumnElement[bool]) -> list[Paper]:
+    """Like `list_papers`, for a reader that looks at the parts of few of them, or none."""
+    return sort_papers(db.session.scalars(select(Paper).where(*conditions)).all())
+
+
+def load_editable(project_id: int, named_ids: Collection[int]) -> dict[str, Paper]:
+    """Return a project's unconfirmed papers and the named ones, by id as a form gives it."""
+    is_editable = Paper.confirmed_at.is_(None) | Paper.id.in_(named_ids)
+    return {str(paper.id): paper for paper in list_papers(Paper.project_id == project_id, is_editable)}
+
+
+def load_answers(paper_ids: Collection[int]) -> None:
+    """Fetch at once the answers of papers that the caller holds, which would otherwise cost a query each."""
+    if paper_ids:
+        query = select(Paper).where(Paper.id.in_(list(paper_ids))).options(joinedload(Paper.answers))
+        db.session.scalars(query).unique().all()
+
+
+def list_earlier_choices(project_id: int) -> tuple[list[int], set[int]]:
+    """Return the ids of the office holders who signed a project's papers, and of the findings that those answer."""
+    is_holder = (PaperSigner.paper_id == Paper.id) & (PaperSigner.name == "")
+    query = select(PaperSigner.person_id, Paper.finding_id).outerjoin_from(Paper, PaperSigner, is_holder)
+    query = query.where(Paper.project_id == project_id).group_by(PaperSigner.person_id, Paper.finding_id)
+    rows = db.session.execute(query.order_by(func.min(PaperSigner.id))).all()
+    return [key for key, _finding_id in rows if key], {key for _person_id, key in rows if key}
 
 
 def awaits_papers(project: Project) -> bool:

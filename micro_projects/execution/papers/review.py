@@ -52,6 +52,7 @@ def review_papers(
     if not waiting:
         return Review()
     outcomes, standing = matching.foresee(project, waiting)
+    queries.load_answers(outcomes)
     review = Review(balances=standing.balances)
     for paper_id, found in outcomes.items():
         known = {(outcome.code, outcome.is_breach) for outcome in published.get(paper_id, ())}

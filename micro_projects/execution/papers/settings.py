@@ -50,17 +50,21 @@ def load_settings(project_ids: Sequence[int]) -> dict[int, Setting]:
             is_imported=project.is_imported,
             is_terminated=project.state == "terminated",
         )
-    others = (part for parts in hookspecs.select_project_periods.emit(project_ids) for part in parts)
-    for project_id, what, since, until in db.session.execute(
-        union_all(*_select_periods(project_ids), *others)
-    ):
+    for project_id, what, period in list_periods(project_ids):
         if what == "vote":
-            settings[project_id].votes.append(to_day(since))
+            settings[project_id].votes.append(period.since)
         else:
-            settings[project_id].periods.setdefault(what, []).append(to_period(since, until))
+            settings[project_id].periods.setdefault(what, []).append(period)
     for project_id, overspent in sum_overspent(project_ids).items():
         settings[project_id].overspent = overspent
     return settings
+
+
+def list_periods(project_ids: Sequence[int]) -> list[tuple[int, str, Period]]:
+    """Return (project id, what, period). `what` is ``vote`` or a key of `Setting.periods`."""
+    others = (part for parts in hookspecs.select_project_periods.emit(project_ids) for part in parts)
+    rows = db.session.execute(union_all(*_select_periods(project_ids), *others))
+    return [(project_id, what, to_period(since, until)) for project_id, what, since, until in rows]
 
 
 def _select_periods(project_ids: Sequence[int]) -> list[Select[*tuple[Any, ...]]]:

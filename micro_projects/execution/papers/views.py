@@ -40,8 +40,8 @@ def papers(code: str) -> ResponseReturnValue:
     wrong, sources = None, []
     if number := request.args.get("correct", type=_parse_number):
         wrong = queries.get_by_number(project.id, number)
-    else:
-        chosen = Paper.id.in_(request.args.getlist("draft", type=_parse_number))
+    elif draft_ids := request.args.getlist("draft", type=_parse_number):
+        chosen = Paper.id.in_(draft_ids)
         sources = [paper for paper in queries.list_unconfirmed(project.id, chosen) if not paper.corrects_id]
     entry = Entry(project, sources, wrong=wrong, is_posted=request.method == "POST")
     form = entry.form

@@ -21,7 +21,7 @@ from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, Payme
 from micro_projects.execution.on_screen.sending.queries import NET_AMOUNT, select_state
 from micro_projects.execution.papers.facts import IS_NO_WITHDRAWAL, to_fact
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.settings import load_settings
+from micro_projects.execution.papers.settings import list_periods
 from micro_projects.execution.payables.rules import Claim, Payable, list_payables
 from micro_projects.execution.project.models import IS_RUNNING, Project
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
@@ -77,13 +77,13 @@ def list_rows(place_id: int, today: date) -> list[PayableRow]:
 
 def find_held(project_ids: Collection[int], today: date) -> set[tuple[int, str]]:
     """Return (project id, kind of payment) for what a hold, a freeze or an open defect keeps from being paid."""
-    settings = load_settings(list(project_ids)) if project_ids else {}
+    periods = list_periods(list(project_ids)) if project_ids else []
+    held = {"hold": PAYING, "defect": ("release",)}
     return {
         (key, kind)
-        for key, setting in settings.items()
-        for reason, kinds in (("hold", PAYING), ("defect", ("release",)))
-        if any(since <= today < until for since, until in setting.periods.get(reason, ()))
-        for kind in kinds
+        for key, what, (since, until) in periods
+        if since <= today < until
+        for kind in held.get(what, ())
     }
 
 

@@ -7,6 +7,7 @@ import pytest
 from builders import papers
 from builders.council import Council
 from builders.resolving import carry_first_item
+from micro_projects.execution.facts.queries import load_project_facts
 from micro_projects.execution.money.funds.queries import sum_overspent
 from micro_projects.execution.on_screen.contracts.variation_actions import confirm_variation
 from micro_projects.execution.papers.advice import advise
@@ -37,7 +38,7 @@ def test_a_contract_waits_for_the_day_that_the_advice_names(approved, app):
     bids = [papers.line("南山建设", 89_500), papers.line("北岭市政", 91_000)]
     papers.record(approved, papers.paper(approved, "comparison", yuan=88_000, lines=bids))
     with app.test_request_context():
-        advice = "".join(advise(approved.project))
+        advice = "".join(advise(approved.project, load_project_facts(approved.project.id)))
         days = (approved.today() + timedelta(days=days) for days in range(15))
         (first,) = (day for day in days if f"{formatting.day(day)}起才能签订合同" in advice)
     approved.pass_days(15)

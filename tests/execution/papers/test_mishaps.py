@@ -12,7 +12,7 @@ from builders.visitors import Visits
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.facts.queries import load_standing
+from micro_projects.execution.facts.queries import load_project_facts, load_standing
 from micro_projects.execution.papers.advice import advise
 from micro_projects.execution.project.card_queries import select_cards
 from micro_projects.extensions import db
@@ -175,7 +175,9 @@ def test_a_stopped_project_lets_its_batch_end(approved):
 def test_a_petty_activity_is_settled_on_its_delivery(works):
     works.born(Money.yuan(3_000), "service")
     with works.app.test_request_context():
-        assert any("即可决算" in advice for advice in advise(works.project))
+        assert any(
+            "即可决算" in advice for advice in advise(works.project, load_project_facts(works.project.id))
+        )
     record(works, paper(works, "delivery"), paper(works, "account"))
     assert not load_marks([works.project.id])
 

@@ -24,7 +24,12 @@ from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.printing import assessment, descriptions, queries, rules
 from micro_projects.execution.papers.printing.filling import Picture
 from micro_projects.execution.papers.printing.placeholders import PHOTO_MM, spell
-from micro_projects.execution.papers.queries import find_promised_maintainer, list_papers
+from micro_projects.execution.papers.queries import (
+    WAITING,
+    find_promised_maintainer,
+    list_bare_papers,
+    list_unconfirmed,
+)
 from micro_projects.execution.project import photo_queries
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO, Money
@@ -39,14 +44,14 @@ class Register:
     """A project's facts as if all its papers were confirmed, since several forms are often signed at one sitting."""
 
     def __init__(self, project: Project, without: Paper | None = None) -> None:
-        rows = [row for row in list_papers(Paper.project_id == project.id) if row is not without]
+        rows = [row for row in list_bare_papers(Paper.project_id == project.id) if row is not without]
         rows = [row for row in rows if row.entered_at or not row.corrects_id]
         withdrawn = {row.withdraws_id for row in rows} - {None}
         self.papers = [row for row in rows if not row.withdraws_id and row.id not in withdrawn]
         pending = [row for row in self.papers if not row.confirmed_at]
-        self.entered = deals.list_expected(
-            project.id, [row for row in rows if row.entered_at and not row.confirmed_at]
-        )
+        is_waiting = any(row.entered_at and not row.confirmed_at for row in rows)
+        waiting = list_unconfirmed(project.id, WAITING) if is_waiting else []
+        self.entered = deals.list_expected(project.id, [row for row in waiting if row is not without])
         self.drafts = [row for row in pending if not row.entered_at and KINDS[row.kind].pays]
         """Requests that were printed, but are not known to have been paid."""
         self.project, self.standing = project, add_up(self.entered)
