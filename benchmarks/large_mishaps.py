@@ -33,6 +33,7 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import boards
+from support.lookups import find_result_notice
 from support.voting import VotingScenario
 
 # Troubles that one office lets lie until the same moment; residents who would supervise one project.
@@ -89,8 +90,8 @@ def play_result(watch: LockTimer) -> None:
         open_round_and_cast(watch, story)
         story.close()
         round_ = story.adopt()
-        file_and_uphold_objection(story, queries.notice_of(round_.id), round_.ref, "fact")
-        file_and_uphold_objection(story, queries.notice_of(round_.id), None, "procedure")
+        file_and_uphold_objection(story, find_result_notice(round_.id), round_.ref, "fact")
+        file_and_uphold_objection(story, find_result_notice(round_.id), None, "procedure")
         assert queries.by_id(round_.id).state == "void"
 
 

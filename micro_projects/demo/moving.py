@@ -68,11 +68,6 @@ def read_steps(lines: Sequence[str]) -> tuple[list[str], int]:
     return steps, int(index)
 
 
-def stuck(home: Path) -> list[str]:
-    """Return the progress lines of the demo's last failed background simulation, or an empty list."""
-    return (home / STUCK).read_text(encoding="utf-8").splitlines() if (home / STUCK).exists() else []
-
-
 def read_failure(home: Path) -> dict[str, str] | None:
     """Return the last simulation's ``place`` and ``reason`` if it failed; both are missing if the server stopped."""
     try:

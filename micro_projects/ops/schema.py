@@ -62,12 +62,6 @@ def _check_not_moved(database: str | None) -> Iterator[str]:
         )
 
 
-def create_all(engine: Engine) -> None:
-    """Create every table and trigger in an empty database, without migrations."""
-    with engine.begin() as connection:
-        create_from_models(connection)
-
-
 def create_from_models(connection: Connection) -> None:
     registry.load_models()
     if connection.dialect.name == "sqlite":

@@ -8,9 +8,6 @@ from datetime import datetime
 from sqlalchemy import Select, or_, select, union_all
 
 from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
-from micro_projects.community.next_steps.collector import collect_steps
-from micro_projects.community.next_steps.rules import is_task_of
-from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
@@ -24,24 +21,11 @@ from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.next_steps import NextStep
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.voting.trustees.models import KeyShare
-
-
-def list_own_steps(actor: Actor, now: datetime, packages: Collection[str] | None = None) -> list[NextStep]:
-    """Return the steps that the actor is to take, now or later, and the stuck ones that they can remedy."""
-    return list_own_steps_in(list_own_places(actor), actor, now, packages)
-
-
-def list_own_steps_in(
-    places: Sequence[Place], actor: Actor, now: datetime, packages: Collection[str] | None = None
-) -> list[NextStep]:
-    scope = Scope({place.id: place.path for place in places}, now, actor)
-    return [step for step in collect_steps(scope, packages) if is_task_of(step, actor, now)]
 
 
 def find_handled_codes(actor: Actor, since: datetime) -> set[str]:

@@ -442,7 +442,3 @@ def _claim_item(work: DueWork) -> None:
         db.session.flush()
     except IntegrityError as error:
         raise _AlreadyClaimed from error
-
-
-def done_work(job: str) -> list[DueWork]:
-    return list(db.session.scalars(select(DueWork).where(DueWork.job == job).order_by(DueWork.done_at)))

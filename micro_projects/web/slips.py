@@ -13,7 +13,6 @@ FAR_FACTOR = 2
 ZERO_FACTOR = 7
 """From this ratio on, a zero too many or too few is the likeliest cause."""
 ESTIMATE = N_("估算")
-BUDGET = N_("立项金额")
 AWARD = N_("中选金额")
 _FAR = N_("%(code)s：填写金额为%(amount)s，与%(basis)s%(expected)s相差较大，请核对。")
 _EXTRA_ZERO = N_("%(code)s：填写金额为%(amount)s，而%(basis)s仅为%(expected)s，请核对是否多填了一个0。")

@@ -85,7 +85,6 @@ LOOKUPS = {
         ],
     ),
     "who of some seconds it": lambda: seconding_queries.seconding(1, [1, 2]),
-    "seconds to carry on": lambda: seconding_queries.seconding_entries(1, 3),
     "a proposal's authors": lambda: proposal_page_queries.authors(1),
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
     "what a worker must hang": lambda: disclosure_task_queries.list_board_tasks(WORKER, now()),

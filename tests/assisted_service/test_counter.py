@@ -31,6 +31,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 from support.statements import record_statements
 from support.walker import FormClient
 
@@ -57,7 +58,7 @@ def nth_resident(n):
     """The n-th of the roll: entry and name."""
     from micro_projects.community.places import queries as place_queries
 
-    entry = people_queries.roll(place_queries.place("FT-LH").id)[n]
+    entry = list_roll_entries(place_queries.place("FT-LH").id)[n]
     return entry, people_queries.secret(entry.person_id, "name")
 
 

@@ -9,18 +9,18 @@ import pytest
 from sqlalchemy import select
 
 from builders.cycles import opened
-from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 
 
 def find_counter_link(client: Any, part: str) -> tuple[RollEntry, str]:
     """A worker finds a resident; the first link of the page with `part` in its address."""
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
-    entry = people_queries.roll(place_queries.place("FT-LH").id)[45]
+    entry = list_roll_entries(place_queries.place("FT-LH").id)[45]
     page = client.get(f"/c/FT-LH/counter/{entry.code}").get_data(as_text=True)
     links = [link.replace("&amp;", "&") for link in re.findall(r'href="([^"]+)"', page)]
     return entry, next(link for link in links if part in link)

@@ -11,6 +11,7 @@ from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 from support.statements import record_statements
 from support.voting import VotingScenario
 
@@ -32,7 +33,7 @@ def voting(inside, clock, founded):
 
 def test_paper_and_voting_code_channels_prefill_voter(client, voting):
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
-    entry = people_queries.roll(voting.founded.community)[200]
+    entry = list_roll_entries(voting.founded.community)[200]
     with record_statements() as asked:
         page = client.get(f"{COUNTER}/{entry.code}").get_data(as_text=True)
     assert len(asked) <= 13, asked
@@ -65,7 +66,7 @@ def test_counter_mentions_open_round_that_has_no_counter_channel(inside, clock, 
     story.freeze()
     story.to(story.round.opens_at)
     page = Visits(inside, clock).sees(
-        "worker1", f"{COUNTER}/{people_queries.roll(founded.community)[200].code}"
+        "worker1", f"{COUNTER}/{list_roll_entries(founded.community)[200].code}"
     )
     assert ("暂无进行中的投票" in page, "投票正在进行，但目前无法在窗口投票" in page) == (False, True)
 
@@ -84,12 +85,12 @@ def test_oversized_household_shows_truncation_note(inside, clock, founded):
     worker, at = Visits(inside, clock).browser("worker1"), f"/rounds/{story.round.code}"
     assert "仅列出前20位" in worker.post(f"{at}/paper/hand-in", data={"who": "集体户"}).text
     assert "仅列出前50位" in worker.post(f"{at}/letters/find", data={"household": "集体户"}).text
-    few = people_queries.roll(founded.community)[200].household
+    few = list_roll_entries(founded.community)[200].household
     assert "仅列出前" not in worker.post(f"{at}/paper/hand-in", data={"who": few}).text
 
 
 def test_a_batch_can_be_printed_again_after_hundreds_of_single_letters(inside, clock, voting):
-    *batch, single = people_queries.roll(voting.founded.community)[200:203]
+    *batch, single = list_roll_entries(voting.founded.community)[200:203]
     by = voting.actor("worker1")
     for entries in (batch, *[[single]] * 201):
         with begin_write() as now:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from builders.proposals import Story
-from micro_projects.community.people import queries as people_queries
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -48,7 +48,7 @@ def test_draft_is_restored_only_for_its_author(story: Story, page: Page) -> None
 
 
 def test_assisted_draft_is_restored_only_for_same_resident(story: Story, page: Page) -> None:
-    first, second = people_queries.roll(story.founded.community)[40:42]
+    first, second = list_roll_entries(story.founded.community)[40:42]
     sign_in_and_open(page, "worker1", f"{NEW}?resident={first.code}")
     page.fill("[name=title]", "楼上的空调滴水")
     page.goto(f"{NEW}?resident={second.code}")

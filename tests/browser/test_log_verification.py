@@ -118,7 +118,7 @@ class World:
         with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as packed:
             for name in ("checkpoint", "key"):
                 packed.writestr(f"logs/QH/{name}", self.get(f"/log/QH/{name}"))
-            for tile in tiles.all_paths(self.now):
+            for tile in (tile.path for tile in tiles.all_tiles(self.now)):
                 packed.writestr(f"logs/QH/{tile}", self.get(f"/log/QH/{tile}"))
             for index in range(self.now):
                 form = json.loads(self.get(f"/disclosures/QH/{index}.json"))

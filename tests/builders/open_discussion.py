@@ -5,7 +5,7 @@ from builders.proposals import TEXT
 from builders.simplified import Batch
 from micro_projects.deliberation.council.convening.actions import due_motions
 from micro_projects.deliberation.council.summaries import queries
-from micro_projects.portal.task_queries import list_own_steps
+from support.lookups import list_own_steps
 
 URL = "/c/FT-LH/2026/summary"
 SUMMARY = "多数居民赞成；有人担心噪音，答复是改在下午。"

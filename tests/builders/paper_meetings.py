@@ -14,9 +14,9 @@ from micro_projects.deliberation.council.convening.actions import convene
 from micro_projects.deliberation.council.sessions.queries import members
 from micro_projects.deliberation.council.sessions.state import load_session_state
 from micro_projects.extensions import db
-from micro_projects.portal.task_queries import list_own_steps
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_own_steps
 
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)

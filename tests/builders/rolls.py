@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.roll.rules import RollLine
+from support.lookups import list_roll_entries
 
 
 def roll_lines(place_id: int) -> list[RollLine]:
     """Return the demo's roll as import rows."""
-    entries = queries.roll(place_id)
+    entries = list_roll_entries(place_id)
     names = queries.secrets([entry.person_id for entry in entries], "name")
     phones = queries.secrets([entry.person_id for entry in entries], "phone")
     return [

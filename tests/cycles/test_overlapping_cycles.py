@@ -12,7 +12,6 @@ from builders.objections import Objecting, latest_notice
 from builders.problem_reports import Neighbourhood
 from builders.proposals import OTHER, Story
 from builders.visitors import Visits
-from micro_projects.community.people import queries as people_queries
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles import hookspecs as cycle_hookspecs
 from micro_projects.cycles.ruleset.definition import Ruleset
@@ -27,6 +26,7 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_roll_entries
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -121,7 +121,7 @@ def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
 def test_counter_uses_cycle_accepting_proposals(story: Story) -> None:
     proposal, visits = story.submitted(), Objecting(story)
     opened_early(story)
-    counter = f"/c/FT-LH/counter/{people_queries.roll(proposal.place_id)[45].code}"
+    counter = f"/c/FT-LH/counter/{list_roll_entries(proposal.place_id)[45].code}"
     assert "/c/FT-LH/2026/proposals/new" in visits.opens("worker1", counter).html
     story.pass_days(8)  # seconds are still taken
     for page in (counter, "/c/FT-LH/counter/seconds"):

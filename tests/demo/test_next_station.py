@@ -28,7 +28,7 @@ def test_demo_advances_from_council_to_voting_and_answers_visitor_objection(app:
     assert not moving.begin(app, "FT-LH"), "one at a time"
     playing = next(thread for thread in threading.enumerate() if thread.name == "demo FT-ML")
     playing.join(600)
-    assert moving.stuck(home) == []
+    assert not (home / moving.STUCK).exists(), (home / moving.STUCK).read_text(encoding="utf-8")
     assert moving.played(home) is None
     (stand,) = (position for position in positions.stands(home) if position.place == "FT-ML")
     assert stand.station == "council_notice"
@@ -40,7 +40,7 @@ def test_demo_advances_from_council_to_voting_and_answers_visitor_objection(app:
         )
         assert moving.begin(app, "FT-ML")
         next(thread for thread in threading.enumerate() if thread.name == "demo FT-ML").join(600)
-        assert moving.stuck(home) == []
+        assert not (home / moving.STUCK).exists(), (home / moving.STUCK).read_text(encoding="utf-8")
         assert "演示系统自动答复" in visitor.get(objection.path).text
     assert {position.place: position.station for position in positions.stands(home)}["FT-ML"] == "voting"
     with app.app_context():

@@ -5,7 +5,8 @@ from sqlalchemy import select
 
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.portal.task_queries import list_own_places, list_own_steps, list_own_steps_in
+from micro_projects.portal.task_queries import list_own_places
+from support.lookups import list_own_steps, list_own_steps_in
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

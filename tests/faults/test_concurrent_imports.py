@@ -24,6 +24,7 @@ from micro_projects.web.transactions import begin_write
 from support import papers
 from support.concurrency import reset_session
 from support.interleaving import count_committed_rows, run_before_statement
+from support.lookups import list_roll_entries
 from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres]
@@ -32,13 +33,13 @@ pytestmark = [pytest.mark.founded, pytest.mark.postgres]
 def test_resident_renamed_during_indexing_is_found_only_by_new_name(inside, founded, clock) -> None:
     def rename() -> None:
         by, place = founded.actor("worker1", clock.now()), founded.place()
-        entry = people_queries.roll(founded.community)[0]
+        entry = list_roll_entries(founded.community)[0]
         with begin_write() as now:
             resident_actions.correct_resident(
                 by, place, entry, resident_actions.Details(name="欧阳改名"), now
             )
 
-    entry = people_queries.roll(founded.community)[0]
+    entry = list_roll_entries(founded.community)[0]
     code, old = entry.code, people_queries.secret(entry.person_id, "name")
     with run_before_statement(rename):
         tick(inside)

@@ -41,13 +41,15 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.clock_jump import ClockJumpDetector
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops import backup, doctor, migrations
+from micro_projects.ops import backup, doctor
 from micro_projects.proposals.similar.models import SimilarTerm
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write
 from support import ballot
 from support.databases import Databases
+from support.downgrades import downgrade
 from support.founded import PASSWORD
+from support.lookups import locate_folder, locate_part
 
 pytestmark = pytest.mark.founded
 
@@ -120,7 +122,7 @@ def test_backup_failing_to_copy_files_leaves_its_folder_empty(copy, inside, tmp_
 
 
 def test_backup_skips_upload_deleted_concurrently(copy, inside, tmp_path):
-    going = storage.folder(storage.new_token())
+    going = locate_folder(storage.new_token())
     going.mkdir(parents=True)
     (going / "document").symlink_to("listed, and gone when it is read")
     backup.back_up(inside, tmp_path / "tonight")
@@ -128,7 +130,7 @@ def test_backup_skips_upload_deleted_concurrently(copy, inside, tmp_path):
 
 
 def test_storage_copy_skips_upload_deleted_concurrently(copy, inside, tmp_path):
-    going = storage.folder(storage.new_token())
+    going = locate_folder(storage.new_token())
     going.mkdir(parents=True)
     (going / "document").symlink_to("listed, and gone when it is read")
     assert storage_copy.copy(storage.store(), storage_backends.Folder(tmp_path / "other")).files == 1
@@ -287,7 +289,7 @@ def test_restoring_older_schema_rebuilds_derived_data(inside, settings, founded,
     db.session.execute(delete(SimilarTerm))
     db.session.commit()
     ballot.stamp_newest_migration(settings.database_url)
-    migrations.downgrade(db.engine, "-1")
+    downgrade(db.engine, "-1")
     backup.back_up(inside, tmp_path / "copy")
     with emptied() as app:
         backup.restore(app, tmp_path / "copy")
@@ -346,7 +348,7 @@ def test_backup_succeeds_with_warning_when_all_stored_files_are_lost(named, envi
 
 @pytest.mark.each_database
 def test_restore_prefers_intact_file_over_damaged_copy(named, copy, emptied, capsys):
-    live = [storage.part(token, "document") for token in named]
+    live = [locate_part(token, "document") for token in named]
     original = live[0].read_bytes()
     (backup_file,) = copy.rglob(f"{named[0]}/document")
     backup_file.write_bytes(original + b"damaged")
@@ -360,7 +362,7 @@ def test_restore_prefers_intact_file_over_damaged_copy(named, copy, emptied, cap
 def test_backup_refuses_a_used_folder_and_leaves_it_intact(named, copy, inside):
     (backup_file,) = copy.rglob(f"{named[0]}/document")
     original = backup_file.read_bytes()
-    storage.part(named[0], "document").write_bytes(b"damaged")
+    locate_part(named[0], "document").write_bytes(b"damaged")
     with pytest.raises(Refused, match="backup_folder_used"):
         backup.back_up(inside, copy)
     assert backup_file.read_bytes() == original
@@ -383,6 +385,6 @@ def test_restore_reports_damaged_file_without_intact_copy(named, copy, environme
 
 
 def test_backup_reports_damaged_stored_file(named, copy, environment, tmp_path):
-    storage.part(named[0], "document").write_bytes(b"damaged")
+    locate_part(named[0], "document").write_bytes(b"damaged")
     done = run(environment, "backup", tmp_path / "tonight")
     assert (done.exit_code, [token in done.stderr for token in named]) == (0, [True, False])

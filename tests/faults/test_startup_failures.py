@@ -25,6 +25,8 @@ from micro_projects.proposals.similar.models import SimilarTerm
 from micro_projects.server.scheduler import tick
 from support import ballot
 from support.accounts import WEB, as_unix_user, change_owner
+from support.downgrades import downgrade
+from support.lookups import locate_folder
 
 
 @pytest.mark.founded
@@ -37,7 +39,7 @@ def test_interrupted_upgrade_completes_on_next_start(inside, settings, founded, 
     Story(inside, clock, founded).begin().submitted()
     execute(delete(SimilarTerm))
     ballot.stamp_newest_migration(settings.database_url)
-    migrations.downgrade(db.engine, "-1")
+    downgrade(db.engine, "-1")
     execute(
         text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END")
     )
@@ -141,7 +143,7 @@ def test_init_with_shared_folder_needs_no_writable_data_folder(environment, tmp_
 
 def test_sqlite_migration_holds_write_queue_lock(inside, settings):
     ballot.stamp_newest_migration(settings.database_url)
-    migrations.downgrade(db.engine, "-1")
+    downgrade(db.engine, "-1")
     had_to_wait = set()
 
     @event.listens_for(db.engine, "before_cursor_execute")
@@ -161,7 +163,7 @@ def test_scheduler_on_empty_database_deletes_no_files_or_keys(inside: Flask) -> 
     """As before a restore, after a move that was broken off, or on a machine with another's DATABASE_URL."""
     token = storage.new_token()
     storage.write(token, {"document": b"%PDF"})
-    os.utime(storage.folder(token), (0, 0))
+    os.utime(locate_folder(token), (0, 0))
     keys = [pairs.path(pairs.make()) for pairs in (procurement_sealing.pairs(), secret_vote_keys.pairs())]
     tick(inside)
-    assert [path.exists() for path in (storage.folder(token), *keys)] == [True, True, True]
+    assert [path.exists() for path in (locate_folder(token), *keys)] == [True, True, True]

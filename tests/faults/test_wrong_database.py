@@ -34,6 +34,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support import ballot
+from support.lookups import locate_folder
 
 pytestmark = pytest.mark.founded
 
@@ -41,8 +42,8 @@ pytestmark = pytest.mark.founded
 def store_old_file() -> Path:
     token = storage.new_token()
     storage.write(token, {"document": b"%PDF"})
-    os.utime(storage.folder(token), (0, 0))
-    return storage.folder(token)
+    os.utime(locate_folder(token), (0, 0))
+    return locate_folder(token)
 
 
 @pytest.fixture

@@ -18,6 +18,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.voting.rounds import queries as round_queries
 from support.ballot import stamp_newest_migration
+from support.lookups import find_result_notice
 
 pytestmark = [pytest.mark.integration, pytest.mark.not_posted]
 PAGE = f"/rounds/{ROUND}"
@@ -67,7 +68,7 @@ def steal_vote(year, code, absent):
 def post_result(year, code):
     """Post a round's result notice, and wait until it ends."""
     with year.app.app_context():
-        notice = round_queries.notice_of(round_queries.round_or_404(code).id).code
+        notice = find_result_notice(round_queries.round_or_404(code).id).code
     year.wait_until(year.post(notice))
 
 

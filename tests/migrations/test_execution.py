@@ -12,6 +12,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.extensions import db
 from micro_projects.ops import migrations
 from micro_projects.supervision.evaluations import answer_box
+from support.downgrades import downgrade
 from support.old_rows import AT, OldRows, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -119,13 +120,13 @@ def test_projects_from_schema_0004_are_readable_after_upgrade(inside: Any) -> No
     check_evaluations()
     db.session.remove()  # PostgreSQL waits for whoever still reads
     with pytest.raises(RuntimeError, match="Sealed answers"):
-        migrations.downgrade(db.engine, "0004")
+        downgrade(db.engine, "0004")
     migrations.upgrade(db.engine)
     check_evaluations()
     answer_box.empty_box(2)  # as closing the evaluation does
     db.session.commit()
     db.session.remove()
-    migrations.downgrade(db.engine, "0004")  # the only full downgrade with rows
+    downgrade(db.engine, "0004")  # the only full downgrade with rows
     migrations.upgrade(db.engine)
     check_work_and_payments()
     check_evaluations()

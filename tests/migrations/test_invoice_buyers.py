@@ -4,6 +4,7 @@ import pytest
 import sqlalchemy as sa
 
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -26,7 +27,7 @@ def test_migration_0051_keeps_invoices_corrections_and_triggers(databases, datab
         )
         rows.put("invoice", payment_id=1, seller="青禾商行", total=400, tax=10, is_read=False)
         rows.put("invoice_correction", payment_id=1, tax=12, reason="看错了")
-    for move, to in ((migrations.upgrade, "0051"), (migrations.downgrade, "0050")):
+    for move, to in ((migrations.upgrade, "0051"), (downgrade, "0050")):
         move(engine, to)
         with engine.connect() as connection:
             assert connection.execute(sa.text(STORED)).all() == [("青禾商行", 400, 12)]

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from micro_projects.community.inbox.disputes.models import Dispute
 from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import AT, old_rows
 from support.one_migration import find_revision
 
@@ -108,7 +109,7 @@ def test_every_state_is_kept_and_a_member_cannot_confirm_their_own_pending_corre
     assert [(disputes[key].letter_id, disputes[key].about) for key in (1, 8)] == [(1, "others"), (None, "")]
     assert [disputes[key].id for key in OF_OTHERS] == list(OF_OTHERS)  # notifications link to these numbers
 
-    migrations.downgrade(engine, f"{int(revision) - 1:04}")
+    downgrade(engine, f"{int(revision) - 1:04}")
     with engine.connect() as connection:
         outcomes = connection.execute(sa.text("SELECT person_id, outcome FROM record_dispute")).all()
         waiters = connection.scalars(sa.text("SELECT person_id FROM record_dispute WHERE proposed_by > 0"))

@@ -14,6 +14,7 @@ from micro_projects.extensions import Base
 from micro_projects.ops import migrations
 from micro_projects.ops.migration_triggers import TriggerFile
 from micro_projects.ops.schema import is_newest, newest
+from support.downgrades import downgrade
 
 pytestmark = pytest.mark.each_database
 BODIES = "SELECT tgname, prosrc FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE NOT tgisinternal"
@@ -141,7 +142,7 @@ def read_check_constraints(engine):
 
 def test_full_downgrade_drops_all_tables_and_upgrade_restores_them(engine):
     tables = set(inspect(engine).get_table_names())
-    migrations.downgrade(engine)
+    downgrade(engine)
     assert set(inspect(engine).get_table_names()) <= {"alembic_version"}
     migrations.upgrade(engine)
     assert set(inspect(engine).get_table_names()) == tables
@@ -158,7 +159,7 @@ def test_generated_drop_column_migration_is_reversible_and_keeps_triggers(engine
         path = migrations.write(connection, "drop_remark")
     assert path.stat().st_size < 2000  # the trigger SQL is in the file beside it
     assert migrate_and_inspect("head", engine, migrations.upgrade) == (False, triggers)
-    assert migrate_and_inspect("-1", engine, migrations.downgrade) == (True, triggers)
+    assert migrate_and_inspect("-1", engine, downgrade) == (True, triggers)
 
 
 @pytest.mark.parametrize("new_trigger", [False, True])
@@ -183,7 +184,7 @@ def test_a_new_nullable_column_is_added_without_recreating_triggers(
     migrations.upgrade(engine)
     with engine.connect() as connection:
         assert migrations.differences(connection) == []
-    migrations.downgrade(engine, "-1")
+    downgrade(engine, "-1")
     with engine.connect() as connection:
         assert "void_ground" not in {column["name"] for column in inspect(connection).get_columns("round")}
         assert migrations.triggers_in(connection) == triggers

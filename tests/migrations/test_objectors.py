@@ -7,6 +7,7 @@ import sqlalchemy as sa
 
 from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -33,5 +34,5 @@ def test_migration_marks_staff_entered_objectors_not_on_roll_once(databases, dat
             rows.put("objection", **own, **fields, state="withdrawn", office="officer", level=0)
     migrations.upgrade(engine, "0039")
     assert marked_objector_ids(engine) == [STRANGER, MARKED]
-    migrations.downgrade(engine, "0037")
+    downgrade(engine, "0037")
     assert marked_objector_ids(engine) == [MARKED]

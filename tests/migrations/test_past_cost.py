@@ -7,6 +7,7 @@ import sqlalchemy as sa
 
 from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -32,5 +33,5 @@ def test_migration_adds_amount_owed_to_past_project_cost(databases, database_kin
             rows.put("past_project", project_id=project, kind="goods", quantity=1_000, cost=6_500)
     migrations.upgrade(engine, "0036")
     assert costs(engine) == [6_500, 13_500]
-    migrations.downgrade(engine, "0035")
+    downgrade(engine, "0035")
     assert costs(engine) == [6_500, 6_500]

@@ -7,6 +7,7 @@ import sqlalchemy as sa
 
 from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -28,7 +29,7 @@ def test_migration_0036_keeps_repairs_payments_and_triggers(databases, database_
         rows.put("mending", id=7, defect_id=3, amount=500, reason="扶手松动")
         request_fields = {"kind": "mending", "state": "requested", "invoice_number": "AB01"}
         rows.put("payment_request", mending_id=7, amount=400, withheld=0, **request_fields)
-    for move, to in ((migrations.upgrade, "0036"), (migrations.downgrade, "0035")):
+    for move, to in ((migrations.upgrade, "0036"), (downgrade, "0035")):
         move(engine, to)
         with engine.connect() as connection:
             assert connection.execute(sa.text(PAID_FOR)).all() == [(7, 500, "扶手松动", 400)]

@@ -7,6 +7,7 @@ import sqlalchemy as sa
 
 from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import AT, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -34,7 +35,7 @@ def test_migration_0048_keeps_rows_and_refuses_downgrade_with_repeated_records(
     before = read_rows_and_triggers(engine)
     for move, to in (
         (migrations.upgrade, "0048"),
-        (migrations.downgrade, "0047"),
+        (downgrade, "0047"),
         (migrations.upgrade, "0048"),
     ):
         move(engine, to)
@@ -44,5 +45,5 @@ def test_migration_0048_keeps_rows_and_refuses_downgrade_with_repeated_records(
             rows.put(table, **FIRST[table])
         before = read_rows_and_triggers(engine)
         with pytest.raises(ValueError, match=why):
-            migrations.downgrade(engine, "0047")
+            downgrade(engine, "0047")
         assert read_rows_and_triggers(engine) == before

@@ -6,6 +6,7 @@ import sqlalchemy as sa
 from micro_projects.db.engine import create_engine
 from micro_projects.deliberation.council.seats.rules import format_seat_code
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -23,7 +24,7 @@ def test_seats_with_a_reason_get_one_subject(databases, database_kind):
             )
         rows.put("by_election", seat_id=3, how="elected", state="void", reason="场地停电。")
     migrations.upgrade(engine, "0142")
-    migrations.downgrade(engine, "0141")
+    downgrade(engine, "0141")
     migrations.upgrade(engine, "0142")
     with engine.connect() as connection:
         subjects = connection.execute(sa.text("SELECT kind, code, path FROM subject ORDER BY id")).all()

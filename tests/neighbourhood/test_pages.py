@@ -23,6 +23,7 @@ from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from support.client import read_refusal
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 from support.statements import record_statements
 
 pytestmark = pytest.mark.integration
@@ -246,9 +247,8 @@ def test_demo_script_creates_solved_and_open_service_requests(in_use: ServiceReq
 def test_worker_can_report_for_resident_from_assisted_service_page(
     in_use: ServiceRequestScenario, client
 ) -> None:
-    from micro_projects.community.people import queries as people_queries
 
-    entry = people_queries.roll(in_use.founded.community)[45]
+    entry = list_roll_entries(in_use.founded.community)[45]
     page = text(signed_in(client, "worker1").get(f"/c/FT-LH/counter/{entry.code}"))
     links = [link.replace("&amp;", "&") for link in re.findall(r'href="([^"]+)"', page)]
     link = next(link for link in links if link.startswith("/matters/new"))
@@ -313,9 +313,8 @@ def test_assisted_service_takes_replies_and_shows_complaint_only_to_its_recorder
     in_use: ServiceRequestScenario,
 ) -> None:
     from builders.visitors import Visits
-    from micro_projects.community.people import queries as people_queries
 
-    entry = people_queries.roll(in_use.founded.community)[45]
+    entry = list_roll_entries(in_use.founded.community)[45]
     visits, counter = Visits(in_use.app, in_use.clock), f"/c/FT-LH/counter/{entry.code}"
     money = in_use.report("honesty", "账目不对", who="worker1", resident=entry).code
     service_request = in_use.answer(

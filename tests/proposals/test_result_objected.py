@@ -33,6 +33,7 @@ from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks, voids
 from support.client import read_refusal
+from support.lookups import find_result_notice
 from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -49,7 +50,7 @@ def vote_and_post_result(year: VotingScenario, *votes: int) -> Notice:
     year.cast_many([[code] for code, count in zip(year.codes, votes, strict=False) for _ in range(count)])
     year.close()
     year.adopt()
-    notice = round_queries.notice_of(year.round.id)
+    notice = find_result_notice(year.round.id)
     assert notice is not None
     return notice
 

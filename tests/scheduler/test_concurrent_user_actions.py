@@ -24,8 +24,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.server.scheduler import MOST_ROUNDS, done_work, tick
+from micro_projects.server.scheduler import MOST_ROUNDS, tick
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_done_work
 from support.scheduler_races import job_of, run_job_after_change, run_job_items
 
 pytestmark = [
@@ -104,7 +105,7 @@ def test_appeal_deadline_follows_notice_extended_in_same_tick(story):
     story.clock.forward(timedelta(days=60))
     tick(story.app)
     db.session.rollback()
-    (closed,) = done_work("proposal.close_appeals")
+    (closed,) = list_done_work("proposal.close_appeals")
     assert closed.due_at == notice.ends_at > at_first
 
 
@@ -185,5 +186,5 @@ def test_tick_finishes_all_jobs_with_running_clock(story):
     assert tick(story.app) == 0
     db.session.rollback()
     assert draft.state == "lapsed"
-    assert done_work("proposal.screening_overdue")
-    assert done_work("people.forget")
+    assert list_done_work("proposal.screening_overdue")
+    assert list_done_work("people.forget")

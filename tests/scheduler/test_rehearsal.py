@@ -19,10 +19,11 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import RehearsalClock, is_rehearsal
 from micro_projects.kernel.clock_jump import ClockJumpDetector, is_synchronised
 from micro_projects.ops import rehearsal, startup
-from micro_projects.server.scheduler import ClockCheckedWork, done_work
+from micro_projects.server.scheduler import ClockCheckedWork
 from micro_projects.web.formatting import day
 from micro_projects.web.transactions import begin_write, measure_clock_jump
 from support.ballot import stamp_newest_migration
+from support.lookups import list_done_work
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 PRODUCTION = {"PRODUCTION": "1", "BASE_URL": "https://projects.example.cn"}
@@ -70,7 +71,7 @@ def test_running_server_follows_rehearsal_clock_and_runs_jobs_when_due(inside, f
     result = run("rehearse", "--days", 30, typed="y\n")
     assert result.exit_code == 0, result.output
     assert days_ahead(inside.extensions["clock"]) == 30
-    (work,) = done_work("notice.gate")
+    (work,) = list_done_work("notice.gate")
     assert due <= work.done_at < due + timedelta(hours=1)  # at noon, not at the next midnight
     assert head().signed == head().size
     assert measure_clock_jump(inside) is None

@@ -14,8 +14,9 @@ from micro_projects.cli.main import cli
 from micro_projects.community.audit_trail.queries import history
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
-from micro_projects.server.scheduler import RELIED_ON, JobListingError, done_work, jobs, tick
+from micro_projects.server.scheduler import RELIED_ON, JobListingError, jobs, tick
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_done_work
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -40,7 +41,7 @@ def test_missed_job_runs_once_and_records_due_and_done_times(inside, founded, cl
     clock.forward(timedelta(days=40))
     assert tick(inside) >= 1
     assert tick(inside) == 0
-    (work,) = done_work("notice.gate")
+    (work,) = list_done_work("notice.gate")
     assert work.due_at == due
     assert work.done_at == clock.now()
     released = [row for row in history(cycle.ref) if row.act == "notice.release"]
@@ -53,7 +54,7 @@ def test_tick_command_runs_jobs_until_given_time(inside, founded, clock, environ
     def until(typed: str, **more: str) -> tuple[int, list[datetime]]:
         result = CliRunner().invoke(cli, ["tick", "--until", typed], env=environment | more)
         db.session.rollback()
-        return result.exit_code, [work.done_at for work in done_work("notice.gate")]
+        return result.exit_code, [work.done_at for work in list_done_work("notice.gate")]
 
     due = log_queries.newest(opened(founded, clock.now()).id, "C1")[0].gate_unconfirmed_at
     real = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}
@@ -92,7 +93,7 @@ def test_concurrent_ticks_run_each_job_once(inside, founded, clock):
     assert len(counts) == 4
     released = [row for row in history(cycle.ref) if row.act == "notice.release"]
     assert len(released) == 1
-    assert len(done_work("notice.gate")) == 1
+    assert len(list_done_work("notice.gate")) == 1
 
 
 def test_long_tick_sends_heartbeat_between_jobs(inside, founded, clock):
@@ -116,7 +117,7 @@ def test_failing_job_query_does_not_block_other_jobs(inside, founded, clock, unl
     with pytest.raises(JobListingError, match=r"files\.sweep"):  # so that /readyz does not say ready
         tick(inside)
     db.session.rollback()
-    assert len(done_work("notice.gate")) == 1
+    assert len(list_done_work("notice.gate")) == 1
 
 
 def test_command_reports_failing_job_in_one_line(founded, environment, unlistable):
@@ -136,5 +137,5 @@ def test_no_notice_takes_effect_while_extension_query_fails(inside, founded, clo
     with pytest.raises(NoResultFound):
         tick(inside)
     db.session.rollback()
-    assert not done_work("notice.gate")
+    assert not list_done_work("notice.gate")
     assert {job.name for job in jobs()} >= {*RELIED_ON}

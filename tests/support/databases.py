@@ -33,10 +33,11 @@ Fill = Callable[[str], None]
 
 def make_tables(url: str) -> None:
     """Create all tables and triggers in an empty database."""
-    from micro_projects.ops.schema import create_all
+    from micro_projects.ops.schema import create_from_models
 
     engine = create_engine(url, poolclass=NullPool)
-    create_all(engine)
+    with engine.begin() as connection:
+        create_from_models(connection)
     engine.dispose()
 
 

@@ -6,6 +6,7 @@ from alembic import command
 
 from micro_projects.extensions import db
 from micro_projects.ops import migrations
+from support.downgrades import downgrade
 
 
 def find_revision(slug: str) -> str:
@@ -20,4 +21,4 @@ def downgrade_alone(revision: str) -> None:
     with db.engine.connect() as connection:
         command.stamp(migrations.config(connection), revision)
         connection.commit()
-    migrations.downgrade(db.engine, "-1")
+    downgrade(db.engine, "-1")

@@ -8,8 +8,8 @@ from micro_projects.execution.project.models import ProjectTask
 from micro_projects.execution.project.step_rules import OBSTACLES
 from micro_projects.extensions import db
 from micro_projects.portal import task_list
-from micro_projects.portal.task_queries import list_own_steps
 from micro_projects.web import context
+from support.lookups import list_own_steps
 
 
 def find_task_lines(actor, now, words):

@@ -13,8 +13,8 @@ from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting import hooks
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
+from support.lookups import find_result_notice
 from support.voting import VotingScenario
 
 
@@ -30,7 +30,7 @@ def adopted(story: VotingScenario, ballots: list[list[str]]) -> Notice:
     story.to(max(story.round.opens_at, story.clock.now()))
     story.cast_many(ballots)
     story.close()
-    notice = queries.notice_of(story.adopt().id)
+    notice = find_result_notice(story.adopt().id)
     assert notice is not None
     return notice
 

@@ -10,6 +10,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds import queries, record_content
+from support.lookups import find_result_notice
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.fast
@@ -38,7 +39,7 @@ def test_round_runs_from_casting_through_count_to_result_notice(voting: VotingSc
     assert round_.key_destroyed_at is not None
     round_ = voting.adopt()
     assert round_.state == "adopted"
-    notice = queries.notice_of(round_.id)
+    notice = find_result_notice(round_.id)
     assert notice is not None
     assert notice.kind == "D3"
     assert {s.code for s in log_queries.subjects(notice.id)} == {a, b, c, round_.code}

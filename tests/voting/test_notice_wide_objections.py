@@ -14,9 +14,9 @@ from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import decision_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
-from micro_projects.voting.rounds import queries
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.lookups import find_result_notice
 from support.statements import record_statements
 from support.voting import VotingScenario
 
@@ -112,10 +112,10 @@ def test_corrected_result_notice_reuses_files_without_recount(voting: VotingScen
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     round_ = voting.adopt()
-    first = queries.notice_of(round_.id)
+    first = find_result_notice(round_.id)
     statements = uphold(voting, first, round_.ref, "fact")
     assert not [statement for statement in statements if "FROM cast_vote_record" in statement]
-    was, now = parts(first), parts(queries.notice_of(round_.id))
+    was, now = parts(first), parts(find_result_notice(round_.id))
     assert was.pop("facts") != now.pop("facts")
     assert now.pop("said-1").decode() == "属实。"
     assert [was.pop(f"said-{n}") for n in (1, 2, 3)] == [now.pop(f"said-{n}") for n in (2, 3, 4)]  # titles

@@ -11,12 +11,12 @@ from sqlalchemy.exc import OperationalError
 
 from builders.pictures import picture
 from builders.visitors import Visits
-from micro_projects.community.files import storage
 from micro_projects.community.files.uploads import discard_on_failure, prepare_photo
 from micro_projects.db.postgresql import CommitOutcomeUnknown
 from micro_projects.kernel import base32
 from micro_projects.neighbourhood.service_requests import guest_reporters
 from micro_projects.web.transactions import begin_write
+from support.lookups import locate_folder
 
 LOST = OperationalError("COMMIT", {}, CommitOutcomeUnknown())
 
@@ -59,7 +59,7 @@ def test_uploaded_photo_is_kept_when_commit_may_have_succeeded(
         photo = prepare_photo(BytesIO(picture()))
         with pytest.raises(type(error)), discard_on_failure(photo):
             raise error
-        assert storage.folder(photo.token).exists() is stays
+        assert locate_folder(photo.token).exists() is stays
 
 
 @pytest.mark.founded

@@ -27,7 +27,10 @@ def parse_tags(tags: Mapping[str, Any]) -> ExifData:
 
 
 def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
-    """Assume the local zone if none is given, and return None for an invalid time."""
+    """Parse a photo's EXIF capture time.
+
+    Assume the local zone if none is given, and return None for an invalid time.
+    """
     timestamp, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
     if offset:  # %z also matches nothing, and the time then has no zone
         with suppress(ValueError):

@@ -31,7 +31,10 @@ from micro_projects.web.forms import at_most, reject_personal_numbers
 
 
 class UploadField(FileField):  # type: ignore[misc]
-    """After validation, `prepared` holds the stored photo or PDF, or None if none was chosen."""
+    """A field for a photo or PDF.
+
+    After validation, `prepared` holds the stored photo or PDF, or None if none was chosen.
+    """
 
     data: Any
     prepares: Callable[[IO[bytes]], StoredUpload] = staticmethod(prepare)

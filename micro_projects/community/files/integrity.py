@@ -30,7 +30,10 @@ def check_files_exist() -> Iterator[Finding]:
 
 
 def _exclude_destroyed(tokens: set[str]) -> set[str]:
-    """Use a fresh snapshot, since a destruction may commit during the check."""
+    """Return the tokens whose files were not destroyed on purpose.
+
+    Use a fresh snapshot, since a destruction may commit during the check.
+    """
     if not tokens:
         return tokens
     begin_snapshot()

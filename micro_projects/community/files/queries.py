@@ -143,7 +143,10 @@ def to_data_url(row: File) -> str:
 
 
 def part_name(row: File, width: int | None = None) -> str:
-    """A photo's part is named by its width (by default the largest); any other is `document`."""
+    """Return the name under which an upload's content is stored.
+
+    A photo's part is named by its width (by default the largest); any other is `document`.
+    """
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
 
 

@@ -27,22 +27,16 @@ def store() -> storage_backends.Store:
     return backend
 
 
-def folder(token: str) -> Path:
-    """Return a file's directory in local storage. Raises `ValueError` for a malformed token."""
-    return storage_backends.Folder(Path(current_app.extensions["settings"].storage_url)).place(token)
-
-
-def part(token: str, name: str) -> Path:
-    return folder(token) / name
-
-
 def write(token: str, bodies: Mapping[str, bytes]) -> None:
     """Store an upload's parts (photo sizes or ``document``, by name) durably. Call this before committing its row."""
     store().write(token, bodies)
 
 
 def read(token: str, name: str) -> bytes:
-    """A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing."""
+    """Return one part of an upload.
+
+    A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing.
+    """
     return store().read(token, name)
 
 

@@ -40,7 +40,10 @@ class Store(Protocol):
         """Store the parts (photo sizes or `document`) durably. Call this before committing the row."""
 
     def read(self, token: str, name: str) -> bytes:
-        """A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing."""
+        """Return one part of an upload.
+
+        A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing.
+        """
 
     def sendable(self, token: str, name: str) -> Path | BytesIO:
         """Return a path or stream for `send_file`. Raises `FileNotFoundError` if the part is missing."""
@@ -97,7 +100,10 @@ class Folder:
             _fsync_directory(directory)
 
     def read(self, token: str, name: str) -> bytes:
-        """A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing."""
+        """Return one part of an upload.
+
+        A part is a photo size or `document`. Raises `FileNotFoundError` if it is missing.
+        """
         return (self.place(token) / name).read_bytes()
 
     def sendable(self, token: str, name: str) -> Path:

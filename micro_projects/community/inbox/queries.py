@@ -23,15 +23,6 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
 
 
-def unread(person_id: int) -> int:
-    return db.session.scalar(*_select_unread_count(person_id)) or 0
-
-
-@built_once
-def _select_unread_count(person_id: int) -> Select[int]:
-    return select(func.count()).where(Notification.person_id == person_id, Notification.read_at.is_(None))
-
-
 def select_topic() -> ColumnElement[str]:
     """Return the SQL expression for what a `Notification` is about: a record's code, or else its URL."""
     followed = select(SubjectRow.code).where(SubjectRow.id == Notification.subject_id).correlate(Notification)

@@ -236,11 +236,6 @@ def _select_roll_size(place_id: int) -> Select[int]:
     return select(func.count()).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
 
 
-def roll(place_id: int) -> Sequence[RollEntry]:
-    query = select(RollEntry).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
-    return db.session.scalars(query.order_by(RollEntry.id)).all()
-
-
 def roll_page(
     place_id: int, after: int, limit: int, household: str = ""
 ) -> Sequence[tuple[RollEntry, str, str]]:

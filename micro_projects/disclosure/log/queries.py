@@ -371,16 +371,6 @@ def entries_of(ref: Subject) -> Sequence[LogEntry]:
     return db.session.scalars(query.order_by(LogEntry.log_id, LogEntry.index)).all()
 
 
-def entries_below(path: str, before: int, limit: int) -> Sequence[LogEntry]:
-    """Return log entries for an area and its subareas, newest first, below index `before` (0 for no bound)."""
-    query = select(LogEntry).where(LogEntry.path.startswith(path, autoescape=True))
-    if before:
-        query = query.where(LogEntry.index < before)
-    return db.session.scalars(
-        query.order_by(LogEntry.log_id.desc(), LogEntry.index.desc()).limit(limit)
-    ).all()
-
-
 def draws_sharing_number(lot: RandomDraw) -> Sequence[RandomDraw]:
     """Return the area's other pending draws with the same purpose, number source and due time."""
     query = select(RandomDraw).where(

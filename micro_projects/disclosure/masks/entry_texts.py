@@ -89,7 +89,10 @@ class EntryTexts:
         ]
 
     def mask(self, quoted: Mapping[str, Sequence[Quotation]]) -> dict[str, str]:
-        """Summaries and minutes are recomposed from masked values, so their figures cannot be covered."""
+        """Return these parts without their quotations.
+
+        Summaries and minutes are recomposed from masked values, so their figures cannot be covered.
+        """
         masked = {}
         list_foreign_parts = cache(self.list_foreign_parts)
         for name in quoted.keys() & self.bodies.keys():

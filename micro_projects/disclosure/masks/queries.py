@@ -107,13 +107,6 @@ def list_covered_fields(mask: Mask) -> list[tuple[str, str]]:
     ]
 
 
-def list_texts(row: Base) -> list[str]:
-    """Return everything that hiding a row would cover, as written and newest first, with its photos' captions."""
-    db.session.flush()
-    record = Record.of(row)
-    return _join_texts(list_fields(record), copies.list_files(record))
-
-
 def _join_texts(fields: Sequence[tuple[str, str]], files: Sequence[File]) -> list[str]:
     captions = [file.sealed_alt or file.alt for file in files]
     return list(dict.fromkeys([*(text for _column, text in fields), *captions]))

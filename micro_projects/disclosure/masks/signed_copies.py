@@ -60,7 +60,10 @@ def request_redaction(by: Actor, cause: str, ground: str, now: datetime) -> None
 
 
 def file_requests(by: Actor, cause: str, ground: str, reference: str, now: datetime) -> Redaction:
-    """An entry with another pending request is left for later, and the officer's task stays open."""
+    """Request the redaction of all signed copies, and return the first request.
+
+    An entry with another pending request is left for later, and the officer's task stays open.
+    """
     mask, place = load_mask(cause)
     permit(by, "redaction.request", place.id, place.path)
     parts = signed_parts.find_signed_copies(cause)

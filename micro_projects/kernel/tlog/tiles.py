@@ -7,7 +7,7 @@ for a bundle of entries. The last tile of a level may be partial; it has its wid
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 WIDTH = 256
@@ -94,14 +94,6 @@ def all_tiles(size: int) -> Iterator[Tile]:
         yield from _iter_level_tiles(level, item_count)
 
 
-def all_paths(size: int) -> Iterator[str]:
-    return (tile.path for tile in all_tiles(size))
-
-
-def bundles(size: int) -> Iterator[Tile]:
-    return _iter_level_tiles(ENTRIES, size)
-
-
 def bundle(entries: Iterable[bytes]) -> bytes:
     """Prefix each entry with its big-endian uint16 length. Raises `BadTile` if one is too long."""
     data = bytearray()
@@ -110,29 +102,6 @@ def bundle(entries: Iterable[bytes]) -> bytes:
             raise BadTile(f"an entry of {len(entry)} bytes; at most {MOST_ENTRY}")
         data += len(entry).to_bytes(2, "big") + entry
     return bytes(data)
-
-
-def parse_bundle(data: bytes) -> list[bytes]:
-    """Split a bundle into its 1 to 256 entries. Raises `BadTile` if it is malformed."""
-    entries: list[bytes] = []
-    offset = 0
-    while offset < len(data):
-        end = offset + 2 + int.from_bytes(data[offset : offset + 2], "big")
-        if len(data) < offset + 2 or end > len(data):
-            raise BadTile("the bundle ends within an entry")
-        entries.append(data[offset + 2 : end])
-        offset = end
-    if not 1 <= len(entries) <= WIDTH:
-        raise BadTile(f"a bundle of {len(entries)} entries; 1 to {WIDTH}")
-    return entries
-
-
-def hashes(data: bytes) -> Sequence[bytes]:
-    """Split a tile into its 1 to 256 hashes of 32 bytes. Raises `BadTile` if it is malformed."""
-    count, rest = divmod(len(data), 32)
-    if rest or not 1 <= count <= WIDTH:
-        raise BadTile(f"a tile of {len(data)} bytes")
-    return [data[n * 32 : n * 32 + 32] for n in range(count)]
 
 
 def _iter_level_tiles(level: int, item_count: int) -> Iterator[Tile]:

@@ -14,7 +14,6 @@ from micro_projects.db.user_text import CopiedText, UserText
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.service_requests.rules import (
     ACTS,
-    FAULT_TOPICS,
     HOLDING,
     KINDS,
     MACHINE,
@@ -93,11 +92,6 @@ class ServiceRequest(IsSubject, HasState, Base):
     """The cluster (signal) it became part of."""
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
     """The proposal made from it, even if that failed."""
-
-    @property
-    def is_fault(self) -> bool:
-        """Whether it reports damage or danger in a project, in or out of warranty."""
-        return self.about_id is not None and self.topic in FAULT_TOPICS
 
     @property
     def home(self) -> str:

@@ -51,14 +51,6 @@ def _select_supporters(proposal_id: int) -> Select[int, bool]:
     return query.where(Second.proposal_id == proposal_id, Second.disowned_at.is_(None))
 
 
-def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
-    """Return the active roll entry ids of a proposal's supporters in a community."""
-    query = _select_supporter_entries(proposal_id).where(
-        RollEntry.place_id == place_id, RollEntry.removed_at.is_(None), Second.disowned_at.is_(None)
-    )
-    return list(dict.fromkeys(db.session.scalars(query.order_by(Second.id))))
-
-
 def find_second(proposal_id: int, person_id: int) -> Second | None:
     """Return a resident's second, even if it no longer counts.
 

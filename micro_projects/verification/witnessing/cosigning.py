@@ -20,11 +20,6 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
         self.code = code
         self.detail = detail
 
-    @property
-    def is_alarm(self) -> bool:
-        """Return whether the log contradicted itself, in which case both checkpoints were saved for investigation."""
-        return self.code in ("fork", "shrunk", "inconsistent")
-
 
 def verify_note(raw: str, log: LogState) -> tuple[Checkpoint, str, note.Note]:
     """Verify a signed note against the log's trusted keys.

@@ -208,11 +208,6 @@ class CodeAccount:
     checkins_used: int
     checkins_lapsed: int
 
-    @property
-    def checkins_live(self) -> int:
-        """The number of booth codes neither used nor lapsed; 0 after closing."""
-        return self.checkins - self.checkins_used - self.checkins_lapsed
-
 
 def root_lines(macs: Collection[bytes]) -> list[bytes]:
     """Return the codes' HMACs as Merkle leaves, sorted so that the order reveals nothing."""

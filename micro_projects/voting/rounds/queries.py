@@ -389,17 +389,6 @@ def _select_latest_ballot_row(proposal_id: int) -> Executable:
     return query.limit(1)
 
 
-def notice_of(round_id: int) -> Notice | None:
-    return db.session.scalars(*_select_result_notice(round_id)).first()
-
-
-@built_once
-def _select_result_notice(round_id: int) -> Select[Notice]:
-    query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-    query = query.where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
-    return query.order_by(Notice.id.desc()).limit(1)
-
-
 def noticed_by(proposal_id: int, notice_id: int) -> int | None:
     """Return the id of the proposal's latest round posted by the time of this D3 notice, or None."""
     return db.session.scalar(*_select_noticed_by(proposal_id, notice_id))

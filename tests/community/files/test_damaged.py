@@ -13,6 +13,7 @@ from micro_projects.cli.main import register_commands
 from micro_projects.community.files import actions, rules, storage, uploads
 from micro_projects.web.transactions import begin_write
 from support import ballot
+from support.lookups import locate_part
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -38,10 +39,10 @@ def test_doctor_reports_each_corrupt_file_once(inside, founded, environment) -> 
     _intact, cut, half, unreadable, gone = (photo(founded, shade) for shade in range(5))
     small, large = str(rules.WIDTHS[0]), str(rules.WIDTHS[-1])
     assert run_doctor("--files") == []
-    storage.part(cut, large).write_bytes(storage.read(cut, large)[:-1])
-    storage.part(half, small).unlink()
-    storage.part(unreadable, large).unlink()
-    storage.part(unreadable, large).mkdir()
+    locate_part(cut, large).write_bytes(storage.read(cut, large)[:-1])
+    locate_part(half, small).unlink()
+    locate_part(unreadable, large).unlink()
+    locate_part(unreadable, large).mkdir()
     storage.discard(gone)
     lost = f"the file {gone} is recorded in the database, but missing from storage"
     assert set(run_doctor()) == {lost, f"the file {half}/{small} is missing"}

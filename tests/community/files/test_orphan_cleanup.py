@@ -20,13 +20,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
+from support.lookups import locate_folder
 
 pytestmark = pytest.mark.founded
 
 
 def aged(token: str, hours: float, name: str = "") -> None:
     then = time.time() - hours * 3600
-    os.utime(storage.folder(token).with_name(name or token), (then, then))
+    os.utime(locate_folder(token).with_name(name or token), (then, then))
 
 
 def test_orphan_files_are_removed_after_a_day(inside, founded, clock, caplog):
@@ -35,7 +36,7 @@ def test_orphan_files_are_removed_after_a_day(inside, founded, clock, caplog):
     with begin_write() as now:
         actions.attach_file(founded.actor("worker1", now), kept, None, place.id, place.path, "报价单", now)
     torn = storage.new_token()
-    folder = storage.folder(torn).with_name(f".{torn}")
+    folder = locate_folder(torn).with_name(f".{torn}")
     folder.mkdir(parents=True)
     for token in (kept.token, shown.token):
         aged(token, 25)

@@ -14,7 +14,7 @@ from builders.pictures import PDF, picture
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.uploads import discard, prepare, prepare_document, prepare_photo
 from micro_projects.kernel.refusal import Refused
-from support.lookups import read_exif
+from support.lookups import locate_folder, locate_part, read_exif
 
 pytestmark = pytest.mark.usefixtures("inside")
 
@@ -51,7 +51,7 @@ def test_a_photo_is_kept_in_three_widths(kind):
     prepared = prepare(BytesIO(picture(kind, (2400, 1200))))
     assert (prepared.media, prepared.width, prepared.height) == ("image/jpeg", 1920, 960)
     for width in rules.WIDTHS:
-        with Image.open(storage.part(prepared.token, str(width))) as shown:
+        with Image.open(locate_part(prepared.token, str(width))) as shown:
             assert shown.size == (width, width // 2)
             assert shown.format == "JPEG"
 
@@ -59,7 +59,7 @@ def test_a_photo_is_kept_in_three_widths(kind):
 def test_a_small_photo_is_never_enlarged():
     prepared = prepare(BytesIO(picture(size=(300, 200))))
     assert (prepared.width, prepared.height) == (300, 200)
-    with Image.open(storage.part(prepared.token, "1920")) as shown:
+    with Image.open(locate_part(prepared.token, "1920")) as shown:
         assert shown.size == (300, 200)
 
 
@@ -71,7 +71,7 @@ def test_exif_is_stripped_and_orientation_applied():
     prepared = prepare(BytesIO(picture(size=(400, 200), exif=exif, comment=b"private note")))
     assert (prepared.width, prepared.height) == (200, 400)
     for width in rules.WIDTHS:
-        body = storage.part(prepared.token, str(width)).read_bytes()
+        body = locate_part(prepared.token, str(width)).read_bytes()
         assert b"Exif" not in body
         assert b"GPS" not in body
         assert b"private note" not in body
@@ -81,7 +81,7 @@ def test_transparency_becomes_white():
     buffer = BytesIO()
     Image.new("RGBA", (10, 10), (0, 0, 0, 0)).save(buffer, "PNG")
     prepared = prepare(BytesIO(buffer.getvalue()))
-    with Image.open(storage.part(prepared.token, "480")) as shown:
+    with Image.open(locate_part(prepared.token, "480")) as shown:
         assert min(shown.getpixel((5, 5))) > 250
 
 
@@ -96,7 +96,7 @@ def test_nothing_of_a_second_file_inside_a_photo_is_kept():
     hidden = b"<script>alert(1)</script>PK\x03\x04"
     prepared = prepare(BytesIO(picture() + hidden))
     for width in rules.WIDTHS:
-        assert hidden not in storage.part(prepared.token, str(width)).read_bytes()
+        assert hidden not in locate_part(prepared.token, str(width)).read_bytes()
 
 
 @pytest.mark.parametrize(
@@ -140,7 +140,7 @@ def test_photos_and_documents_have_their_own_size_limits():
 def test_document_is_stored_unchanged():
     prepared = prepare_document(BytesIO(PDF))
     assert prepared.media == "application/pdf"
-    assert storage.part(prepared.token, "document").read_bytes() == PDF
+    assert locate_part(prepared.token, "document").read_bytes() == PDF
 
 
 def test_a_field_for_photos_takes_no_document_and_the_other_way_round():
@@ -157,7 +157,7 @@ def test_discarded_upload_leaves_no_files():
 @pytest.mark.parametrize("token", ["", "..", "../../etc/passwd", "a" * 23, "a/b" + "c" * 21])
 def test_storage_folder_requires_valid_token(token):
     with pytest.raises(ValueError):
-        storage.folder(token)
+        locate_folder(token)
 
 
 def test_heic_photo_is_converted_to_jpeg():
@@ -165,7 +165,7 @@ def test_heic_photo_is_converted_to_jpeg():
     assert read_exif(body).spot == (114_050_556, 22_533_611)
     prepared = prepare(BytesIO(body))
     assert (prepared.media, prepared.width, prepared.height) == ("image/jpeg", 96, 64)
-    with Image.open(storage.part(prepared.token, "480")) as shown:
+    with Image.open(locate_part(prepared.token, "480")) as shown:
         left, right = shown.getpixel((10, 30)), shown.getpixel((85, 30))
     assert left[2] > left[0]
     assert right[0] > right[2]
@@ -175,7 +175,7 @@ def test_a_phones_jpeg_with_a_second_picture_in_it_is_taken():
     depth = Image.new("RGB", (100, 70), "blue")
     prepared = prepare_photo(BytesIO(picture("MPO", save_all=True, append_images=[depth])))
     assert (prepared.width, prepared.height) == (1000, 700)
-    with Image.open(storage.part(prepared.token, "480")) as shown:
+    with Image.open(locate_part(prepared.token, "480")) as shown:
         assert (shown.format, shown.getpixel((5, 5))[0] > 150) == ("JPEG", True)
 
 
@@ -188,7 +188,7 @@ def test_document_field_rejects_heic_photo():
 def test_a_scan_in_sixteen_bits_of_grey_keeps_its_shades():
     buffer = BytesIO()
     Image.new("I;16", (40, 40), 0x4000).save(buffer, "PNG")
-    with Image.open(storage.part(prepare(BytesIO(buffer.getvalue())).token, "480")) as shown:
+    with Image.open(locate_part(prepare(BytesIO(buffer.getvalue())).token, "480")) as shown:
         assert shown.getpixel((20, 20)) == pytest.approx((64, 64, 64), abs=2)
 
 

@@ -16,6 +16,7 @@ from micro_projects.proposals import hookspecs as proposal_hookspecs
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.lookups import count_unread
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
 TEXT = N_("请在%(until)s前答复%(code)s,金额%(money)s。")
@@ -45,7 +46,7 @@ def sign_in(client, login="resident01"):
 
 
 def unread(founded, clock, login="resident01"):
-    return queries.unread(founded.actor(login, clock.now()).id)
+    return count_unread(founded.actor(login, clock.now()).id)
 
 
 def notification_ids():
@@ -198,7 +199,7 @@ def test_a_notice_reaches_followers_once(founded, clock, subject):
         notice = type("N", (), {"code": "FT-LH-2026-007-E1", "kind": "E1"})
         disclosure_hookspecs.entry_disclosed.emit("project", subject, "notice.E1", build_message("x"), now)
         hooks.notify_of_notice(notice, [subject], now)
-    assert queries.unread(person) == 1
+    assert count_unread(person) == 1
 
 
 def test_author_gets_no_follower_notification_about_own_proposal(founded, clock, subject):
@@ -208,7 +209,7 @@ def test_author_gets_no_follower_notification_about_own_proposal(founded, clock,
         actions.add_followers([author, other], subject, now)
         proposal = type("P", (), {"ref": subject, "title": "路灯", "author_id": author, "state": "advanced"})
         proposal_hookspecs.proposal_transitioned.emit(proposal, "defer", now)
-    assert (queries.unread(author), queries.unread(other)) == (0, 1)
+    assert (count_unread(author), count_unread(other)) == (0, 1)
 
 
 @pytest.mark.parametrize(

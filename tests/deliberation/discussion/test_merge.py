@@ -79,15 +79,12 @@ def test_each_author_sees_diff_against_own_text(story: Story, client: Client) ->
 
 def test_supporters_carry_over_to_merged_proposal_once(story: Story) -> None:
     first, second, offer = offered(story)
-    place = first.place_id
-    first_supporters, second_supporters = (
-        set(seconding_queries.seconding_entries(p.id, place)) for p in (first, second)
-    )
+    first_supporters, second_supporters = (seconding_queries.seconders(p.id) for p in (first, second))
     assert first_supporters & second_supporters
     assert first_supporters ^ second_supporters
     with begin_write() as now:
         amendment_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
-    assert set(seconding_queries.seconding_entries(first.id, place)) == first_supporters | second_supporters
+    assert seconding_queries.seconders(first.id) == first_supporters | second_supporters
     assert first.seconds == len(first_supporters | second_supporters)
     assert list(integrity.seconds()) == []
 

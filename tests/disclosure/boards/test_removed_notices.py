@@ -25,12 +25,12 @@ from micro_projects.disclosure.printouts.pdf_generation import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.portal.task_queries import list_own_steps
 from micro_projects.web.transactions import begin_write
 from support.boards import BOARD
 from support.client import read_refusal
 from support.disclosure_check import faults
 from support.founded import PASSWORD
+from support.lookups import list_own_steps
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from flask import Flask
+from independent import reader
 from sqlalchemy import select
 
 from micro_projects.community.places import queries as place_queries
@@ -73,17 +74,15 @@ def test_tiles_reproduce_signed_root(log: Log, client: Any) -> None:
     assert answer.content_type == "text/plain; charset=utf-8"
     head = checkpoint.parse(note.open_note(answer.data, [key]).text)
     assert (head.origin, head.size) == (log.origin, SIGNED)
-    entries: list[bytes] = []
-    for tile in tiles.bundles(head.size):
-        entries += tiles.parse_bundle(client.get(f"/log/QH/{tile.path}").data)
+    entries = reader.entries(lambda path: client.get(f"/log/QH/{path}").data, head.size)
     assert merkle.root_of(map(merkle.leaf_hash, entries)) == head.root
     assert entries == db.session.scalars(select(LogEntry.entry).order_by(LogEntry.index)).all()[:SIGNED]
     held = {
         path: client.get(f"/log/QH/{path}") for path in ("tile/0/000", "tile/0/001.p/44", "tile/1/000.p/1")
     }
-    assert set(held) == set(tiles.all_paths(SIGNED))
-    leaves = tiles.hashes(held["tile/0/000"].data)
-    assert leaves == [sha256(b"\x00" + entry).digest() for entry in entries[:256]]
+    assert set(held) == {tile.path for tile in tiles.all_tiles(SIGNED)}
+    leaves = [sha256(b"\x00" + entry).digest() for entry in entries[:256]]
+    assert held["tile/0/000"].data == b"".join(leaves)
     assert held["tile/1/000.p/1"].data == merkle.root_of(leaves)
     for response in held.values():
         assert response.content_type == "application/octet-stream"

@@ -94,9 +94,9 @@ FORMS = {
 
 
 def test_cells_match_data_dictionary_types(files: Files, read: Read) -> None:
-    from micro_projects.disclosure.open_data.tables.dictionary import TABLES, TYPES
+    from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 
-    assert set(FORMS) == set(TYPES)
+    assert {column.type for table in TABLES.values() for column in table.columns} <= set(FORMS)
     dictionary = {(row["table"], row["column"]): row for row in read("dictionary")}
     assert {key: row["type"] for key, row in dictionary.items()} == {
         (t.name, c.name): c.type for t in TABLES.values() for c in t.columns

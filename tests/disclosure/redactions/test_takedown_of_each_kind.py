@@ -13,8 +13,9 @@ from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.moderation import post_queries, review_actions, review_queries
 from micro_projects.demo import snapshot
 from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.masks import copies, signed_copies
 from micro_projects.disclosure.masks import queries as mask_queries
-from micro_projects.disclosure.masks import signed_copies
+from micro_projects.disclosure.masks.cells import Record
 from micro_projects.disclosure.masks.rules import has_placeholder
 from micro_projects.disclosure.redactions import actions as redaction_actions
 from micro_projects.disclosure.redactions import queries as redaction_queries
@@ -71,7 +72,10 @@ def choose_posts():
 
 
 def read_texts(post):
-    return mask_queries.list_texts(post_queries.load_row(*post.key))
+    """Return everything that hiding the post would cover, with its photos' captions."""
+    record = Record.of(post_queries.load_row(*post.key))
+    captions = [file.sealed_alt or file.alt for file in copies.list_files(record)]
+    return list(dict.fromkeys([*(text for _column, text in mask_queries.list_fields(record)), *captions]))
 
 
 def take_down(post, *, redact=True):

@@ -12,12 +12,13 @@ from pypdf import PdfReader
 from builders import papers
 from builders.objections import Objecting
 from builders.pictures import picture
-from micro_projects.community.files import decoder_sandbox, storage
+from micro_projects.community.files import decoder_sandbox
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.masks import actions as mask_actions
 from micro_projects.extensions import db
 from micro_projects.reports.dossier import cache
 from micro_projects.web.transactions import begin_write
+from support.lookups import locate_part
 from support.work_counter import count_calls
 
 pytestmark = pytest.mark.founded
@@ -27,7 +28,7 @@ def add_scan(works, content):
     """Record a paper, and return the path of what its dossier is built from."""
     [paper] = papers.record(works, papers.paper(works, "note", text="移交记录", content=content))
     file = db.session.get_one(File, paper.scans[0].file_id)
-    return storage.part(file.token, "1920" if file.is_photo else "document")
+    return locate_part(file.token, "1920" if file.is_photo else "document")
 
 
 def download(works):

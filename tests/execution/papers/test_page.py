@@ -9,7 +9,6 @@ from builders import invoices, papers
 from builders.paper_pages import PaperPages
 from builders.pictures import picture
 from builders.second_person import make_administrator
-from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.contracts import pause_actions
@@ -20,6 +19,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.concurrency import run_concurrently
+from support.lookups import locate_part
 
 pytestmark = pytest.mark.founded
 
@@ -200,7 +200,7 @@ def test_a_correction_whose_replacement_was_dropped_meanwhile_keeps_the_first_sc
 
 def test_a_paper_whose_scan_is_lost_is_confirmed_only_with_a_new_one(approved, staff):
     (payment,) = papers.enter(approved, papers.paper(approved, "payment", yuan=100))
-    storage.part(db.session.get_one(File, payment.scans[0].file_id).token, "document").unlink()
+    locate_part(db.session.get_one(File, payment.scans[0].file_id).token, "document").unlink()
     page = staff.confirm(staff.open("finance"), status=409)
     assert page.refusal == "paper_scan_lost"
     staff.confirm(page, reason="原件打不开", **{"return": "1"})

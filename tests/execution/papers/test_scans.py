@@ -38,6 +38,7 @@ from micro_projects.reports.dossier.queries import list_attachments
 from micro_projects.reports.dossier.rendering import render_files
 from micro_projects.web.transactions import begin_write
 from support.ballot import stamp_newest_migration
+from support.lookups import locate_part
 
 pytestmark = pytest.mark.founded
 DATA = Path(__file__).with_name("data")
@@ -219,7 +220,7 @@ def test_a_scans_redaction_names_its_own_paper_and_leaves_that_entry_whole(appro
 
 def test_doctor_and_backups_know_a_kept_page(approved, settings, tmp_path, capsys):
     _draft, invoice = file_invoice(approved)
-    token, part = invoice.token, storage.part(invoice.token, "document")
+    token, part = invoice.token, locate_part(invoice.token, "document")
     assert queries.without_row([token]) == []
     stamp_newest_migration(settings.database_url)
     backup.back_up(approved.app, tmp_path / "tonight")

@@ -12,12 +12,16 @@ from micro_projects.kernel.tlog import merkle, tiles
 from micro_projects.kernel.tlog.tiles import ENTRIES, BadTile, Tile
 
 
+def list_paths(size: int) -> list[str]:
+    return [tile.path for tile in tiles.all_tiles(size)]
+
+
 def test_tile_paths_match_specification_examples() -> None:
     assert tiles.path(0, 1234067) == "tile/0/x001/x234/067"
     assert tiles.path(1, 5, 17) == "tile/1/005.p/17"
     assert tiles.path(ENTRIES, 1000, 1) == "tile/entries/x001/000.p/1"
     assert tiles.parse_path("tile/entries/000") == Tile(ENTRIES, 0)
-    paths = list(tiles.all_paths(70_000))
+    paths = list_paths(70_000)
     assert len(paths) == 273 + 1 + 1 + 1 + 1
     assert paths[272:] == [
         "tile/0/272",
@@ -26,9 +30,8 @@ def test_tile_paths_match_specification_examples() -> None:
         "tile/1/001.p/17",
         "tile/2/000.p/1",
     ]
-    assert list(tiles.all_paths(256)) == ["tile/0/000", "tile/1/000.p/1"]
-    assert list(tiles.all_paths(0)) == []
-    assert [tile.path for tile in tiles.bundles(257)] == ["tile/entries/000", "tile/entries/001.p/1"]
+    assert list_paths(256) == ["tile/0/000", "tile/1/000.p/1"]
+    assert list_paths(0) == []
 
 
 @pytest.mark.parametrize(
@@ -118,17 +121,9 @@ def test_tiles_beyond_tree_size_are_out_of_range() -> None:
     assert not tiles.within(Tile(ENTRIES, 0, 1), 0)
 
 
-def test_entry_bundle_round_trips_and_rejects_malformed_data() -> None:
+def test_entry_bundle_prefixes_each_entry_with_its_length() -> None:
     entries = [b"", b"a", b"x" * 65_535]
     packed = tiles.bundle(entries)
-    assert packed[:5] == b"\x00\x00\x00\x01a"
-    assert tiles.parse_bundle(packed) == entries
-    for broken in (b"", packed[:-1], packed + b"\x00", b"\x00\x02a", tiles.bundle([b"e"] * 257)):
-        with pytest.raises(BadTile):
-            tiles.parse_bundle(broken)
+    assert packed == b"\x00\x00\x00\x01a\xff\xff" + entries[2]
     with pytest.raises(BadTile):
         tiles.bundle([b"x" * 65_536])
-    assert len(tiles.hashes(bytes(64))) == 2
-    for length in (0, 31, 33, 257 * 32):
-        with pytest.raises(BadTile):
-            tiles.hashes(bytes(length))

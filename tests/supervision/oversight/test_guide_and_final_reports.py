@@ -8,7 +8,6 @@ from datetime import datetime, timedelta
 import pytest
 
 from builders.oversight import SupervisionScenario
-from micro_projects.community.inbox import queries as inbox_queries
 from micro_projects.community.inbox.models import Notification
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
@@ -21,6 +20,7 @@ from micro_projects.supervision.oversight.visits import report_actions, report_q
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.founded import PASSWORD
+from support.lookups import count_unread, list_done_work
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 REPORT_FIELDS = {"looked": "每周看一次座椅。", "good": "装得很稳。", "wrong": "有一张晚了三天。"}
@@ -84,12 +84,12 @@ def test_supervisor_who_left_early_is_invited_to_report_but_never_shown_as_owing
     first, second = works.seated()
     with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
-    before = inbox_queries.unread(works.person(first))
+    before = count_unread(works.person(first))
     works.pass_days(0.1)
-    assert inbox_queries.unread(works.person(first)) == before + 1
+    assert count_unread(works.person(first)) == before + 1
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
-    assert inbox_queries.unread(works.person(first)) == before + 1
+    assert count_unread(works.person(first)) == before + 1
     assert "oversight.report" not in [job.name for job in scheduler.list_candidate_jobs()]
     assert report_queries.list_reports(works.project.id) == []
     with pytest.raises(Refused) as caught, begin_write() as now:
@@ -101,14 +101,14 @@ def test_supervisor_who_still_serves_is_reminded_but_never_shown_as_owing_a_repo
     works: SupervisionScenario, client
 ) -> None:
     first = works.drawn().seated()[0]
-    before = inbox_queries.unread(works.person(first))
+    before = count_unread(works.person(first))
     with begin_write() as now:
         report_actions.ask_report(
             CLOCK_ACTOR, report_queries.seat(works.project.id, works.person(first)), now
         )
     for _ in range(2):
         works.pass_days(rules.REPORT_DAYS)
-    assert inbox_queries.unread(works.person(first)) >= before + 2
+    assert count_unread(works.person(first)) >= before + 2
     assert "监督员小结" not in text(client.get(f"/projects/{works.code}/oversight"))
 
 
@@ -120,7 +120,7 @@ def test_report_request_and_reminder_are_sent_on_first_due_tick(
     def done_at(at: datetime) -> int:
         works.clock.move_to(at)
         works.pass_days(0)
-        return len(scheduler.done_work("oversight.report"))
+        return len(list_done_work("oversight.report"))
 
     def leaves(login: str) -> None:
         with begin_write() as now:

@@ -246,7 +246,8 @@ def test_new_check_in_cancels_previous_code(
     assert read_refusal(cast(client, shift, voting.codes[0])[1]) == "code_lapsed"
     assert enter_code(client, shift, first.code)[0] == 409
     assert enter_code(client, shift, second.code)[0] == 303
-    assert code_queries.count_codes(voting.round.id, voting.clock.now()).checkins_live == 1
+    codes = code_queries.count_codes(voting.round.id, voting.clock.now())
+    assert codes.checkins - codes.checkins_used - codes.checkins_lapsed == 1
 
 
 def test_booth_code_works_only_at_its_own_booth(
@@ -373,7 +374,8 @@ def test_check_in_totals_match_booth_turnout(
         enter_code(client, shift, check_in(voting, shift, login).code)
         if login != "resident02":
             assert cast(client, shift, voting.codes[0])[0] == 200
-    assert code_queries.count_codes(voting.round.id, voting.clock.now()).checkins_live == 1
+    codes = code_queries.count_codes(voting.round.id, voting.clock.now())
+    assert codes.checkins - codes.checkins_used - codes.checkins_lapsed == 1
     after = code_queries.count_codes(voting.round.id)
     assert after == CodeAccount(0, 0, 0, 3, 2, 1)
     assert after.checkins == after.checkins_used + after.checkins_lapsed

@@ -7,7 +7,6 @@ from collections.abc import Callable
 import pytest
 
 from builders.visitors import Visits
-from micro_projects.community.people import queries as people_queries
 from micro_projects.demo.visitor import Page
 from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
@@ -15,6 +14,7 @@ from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
+from support.lookups import list_roll_entries
 from support.statements import record_statements
 from support.voting import VotingScenario
 
@@ -128,7 +128,7 @@ def test_earlier_check_in_url_does_not_show_next_voters_code(client, voting, sig
         booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)
     sign_in("worker1")
     at = f"/rounds/{round_.code}/booths/1/check-in"
-    codes = [entry.code for entry in people_queries.roll(round_.place_id)[:2]]
+    codes = [entry.code for entry in list_roll_entries(round_.place_id)[:2]]
     first, second = (client.post(at, data={"entry": code}).location for code in codes)
     assert client.get(first).status_code == 303
     assert "请居民自行在平板上输入" in client.get(second).text

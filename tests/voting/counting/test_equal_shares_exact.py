@@ -9,10 +9,11 @@ from itertools import permutations
 import pytest
 from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
+from voting.counting.positions import trace_project_positions
 
 from micro_projects.voting.counting import Ballot, Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.equal_shares import numpy as equal_share_numpy
-from micro_projects.voting.counting.equal_shares.flows import flows, trace_project_positions
+from micro_projects.voting.counting.equal_shares.flows import flows
 from support.plain_shares import RULES, near_tie_round, reference_winners, supported
 from support.round_strategies import TIED_TWICE, Case, expand_ballots, rounds
 

@@ -8,9 +8,10 @@ from math import floor
 
 import pytest
 from hypothesis import given, settings
+from voting.counting.positions import trace_project_positions
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
-from micro_projects.voting.counting.equal_shares.flows import flows, trace_project_positions
+from micro_projects.voting.counting.equal_shares.flows import flows
 from micro_projects.voting.decryption import explanation_json
 from support.round_strategies import Case, rounds
 

@@ -26,10 +26,10 @@ from micro_projects.proposals.proposal.display import first_sentence
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import load_proposal_page
-from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support import voids
+from support.lookups import find_result_notice
 from support.statements import VISITOR, record_statements
 from support.voting import CONDITIONS, VotingScenario
 
@@ -137,7 +137,7 @@ def test_new_cycle_does_not_defer_proposal_while_result_notice_runs(story: Votin
     later = opened(story.founded, story.clock.now(), year=2027)
     story.cast_many([[first.code]] * 17)
     story.close()
-    d3 = round_queries.notice_of(story.adopt().id)
+    d3 = find_result_notice(story.adopt().id)
     if why == "unposted":
         with begin_write() as now:
             board_actions.report_damage(

@@ -23,6 +23,7 @@ from micro_projects.voting.reconciliation import queries as reconciliation_queri
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import papers
+from support.lookups import find_result_notice
 from support.task_lists import list_package_tasks
 from support.voting import VotingScenario
 
@@ -128,7 +129,7 @@ def test_harmless_difference_blocks_count_until_explained(voting: VotingScenario
     assert "少1张、多0张" in due.text.chinese()
     voting.adopt()
     assert voting.round.state == "adopted"
-    notice = queries.notice_of(round_.id)
+    notice = find_result_notice(round_.id)
     assert notice is not None
     entry = next(e for e in log_queries.entries_of(round_.ref) if e.kind == "round.adopted")
     assert entry is not None

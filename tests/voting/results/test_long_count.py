@@ -14,13 +14,14 @@ from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log import random_draws
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import meanwhile
-from micro_projects.server.scheduler import done_work, tick
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.decryption import actions as decryption_actions
 from micro_projects.voting.decryption import progress
 from micro_projects.voting.decryption import queries as decryption_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_done_work
 from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]
@@ -69,7 +70,7 @@ def test_scheduler_runs_other_jobs_while_computing_explanations(story: VotingSce
     db.session.rollback()
     db.session.expire_all()
     assert story.round.state == "counted"
-    assert len(done_work("round.count")) == 1
+    assert len(list_done_work("round.count")) == 1
 
 
 @pytest.mark.parametrize(
@@ -89,7 +90,7 @@ def test_only_small_count_runs_in_same_transaction_as_tie_draw(
     story.to(story.clock.now() + timedelta(seconds=5))
     assert story.round.state == "counted"
     assert sum(line.allocation.funded for line in queries.result(story.round.id)) == 1
-    assert [work.due_at for work in done_work("round.count")][1:] == ([] if at_once else [drawn_at])
+    assert [work.due_at for work in list_done_work("round.count")][1:] == ([] if at_once else [drawn_at])
 
 
 def test_round_awaiting_tie_draw_is_not_recounted_on_every_tick(story: VotingScenario) -> None:

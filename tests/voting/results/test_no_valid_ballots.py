@@ -14,6 +14,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.voting import hooks
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
+from support.lookups import find_result_notice
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -47,7 +48,7 @@ def test_council_decides_when_no_ballot_is_valid(greedy: VotingScenario, client)
         hooks.proposal_decided(due.subject.id, "lose", greedy.actor("moderator"), now)
     greedy.to(greedy.clock.now())
     assert (greedy.round.state, greedy.round.key_destroyed_at is None) == ("adopted", False)
-    assert queries.notice_of(round_.id) is not None
+    assert find_result_notice(round_.id) is not None
     assert client.get(f"/rounds/{round_.code}/result").status_code == 200
     assert doctor(greedy) == []
 

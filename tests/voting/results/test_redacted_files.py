@@ -14,9 +14,9 @@ from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.redacted_text import withheld_words
 from micro_projects.voting import commands
-from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
+from support.lookups import find_result_notice
 from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
@@ -29,7 +29,7 @@ RECORDS = ("records.csv", "records.pb", "round.json")
 def notice(voting: VotingScenario) -> Notice:
     voting.cast_many([[voting.codes[0]]] * 20)
     voting.close()
-    return queries.notice_of(voting.adopt().id)
+    return find_result_notice(voting.adopt().id)
 
 
 def redact_parts(story: VotingScenario, notice: Notice, *names: str) -> Redaction:
@@ -76,7 +76,7 @@ def test_corrected_result_notice_omits_redacted_files(voting: VotingScenario, no
     before = integrity_checks.findings()
     redact_parts(voting, notice, *RECORDS)
     uphold(voting, notice, voting.round.ref, "fact")
-    corrected = queries.notice_of(voting.round.id)
+    corrected = find_result_notice(voting.round.id)
     assert {*parts(corrected)} == {"text", "facts", "said-1", *TITLES, "explanations", "result.json"}
     assert client.get(f"/rounds/{voting.round.code}/records.csv").status_code == 410
     assert integrity_checks.findings() == before
@@ -85,8 +85,8 @@ def test_corrected_result_notice_omits_redacted_files(voting: VotingScenario, no
 def test_second_correction_still_omits_redacted_files(voting: VotingScenario, notice) -> None:
     redact_parts(voting, notice, "explanations", "result.json", *RECORDS)
     for _ in range(2):
-        uphold(voting, queries.notice_of(voting.round.id), voting.round.ref, "fact")
-        assert {*parts(queries.notice_of(voting.round.id))} == {"text", "facts", "said-1", *TITLES}
+        uphold(voting, find_result_notice(voting.round.id), voting.round.ref, "fact")
+        assert {*parts(find_result_notice(voting.round.id))} == {"text", "facts", "said-1", *TITLES}
 
 
 def test_redacting_correction_does_not_hide_proposal_text_of_same_length(
@@ -95,5 +95,5 @@ def test_redacting_correction_does_not_hide_proposal_text_of_same_length(
     proposal = proposal_queries.by_code(voting.codes[0])
     wish = proposal_queries.version(proposal.id, proposal.version).wish
     uphold(voting, notice, voting.round.ref, "fact", "x" * len(wish.encode()))
-    redact_parts(voting, queries.notice_of(voting.round.id), "facts", "said-1")
+    redact_parts(voting, find_result_notice(voting.round.id), "facts", "said-1")
     assert withheld_words(proposal.place_id) == {}

@@ -38,6 +38,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE, last_minute, moment
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
+from support.lookups import find_result_notice
 from support.state_cache import cached_state
 from support.task_lists import find_task_lines, list_package_tasks
 from support.voting import CONDITIONS, VotingScenario
@@ -158,7 +159,7 @@ def test_low_turnout_extends_vote_once_then_council_decides(
     voting.to(voting.clock.now())
     assert voting.round.state == "adopted"
     assert sorted(states().values()) == ["not_funded", "selected", "selected"]
-    assert queries.notice_of(voting.round.id) is not None
+    assert find_result_notice(voting.round.id) is not None
 
 
 def test_round_with_minimum_turnout_is_counted_without_extension(voting: VotingScenario) -> None:
@@ -389,7 +390,7 @@ def test_upheld_procedural_objection_to_result_notice_voids_round(voting: Voting
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     voting.adopt()
-    notice = queries.notice_of(voting.round.id)
+    notice = find_result_notice(voting.round.id)
     assert notice is not None
     proposal = db.session.scalars(select(Proposal).where(Proposal.state == "selected")).one()
     by = voting.actor("officer")
@@ -405,10 +406,10 @@ def test_factual_error_in_result_notice_gets_supplementary_notice(voting: Voting
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     voting.adopt()
-    notice, by = queries.notice_of(voting.round.id), voting.actor("officer")
+    notice, by = find_result_notice(voting.round.id), voting.actor("officer")
     with begin_write() as now:
         disclosure_hookspecs.apply_upheld_objection("round", voting.round.id, notice, "fact", by, now)
-    newest = queries.notice_of(voting.round.id)
+    newest = find_result_notice(voting.round.id)
     assert newest is not None
     assert newest.code == "FT-LH-2026-D3.2"
 

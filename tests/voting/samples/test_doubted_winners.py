@@ -40,6 +40,7 @@ from micro_projects.voting.samples.disowned import map_follow_ups
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
 from support.integrity_checks import findings
+from support.lookups import find_result_notice
 from support.notifications import count_notifications
 from support.state_cache import cached_state
 from support.voting import VotingScenario
@@ -154,9 +155,9 @@ def test_false_ballots_that_only_made_the_turnout_put_every_winner_in_doubt(stor
     answer_calls(story, deniers=["resident05"])
     story.adopt()
     assert proposal_queries.by_code(BENCHES).state == "on_ballot"
-    objection = voids.object_to(story, queries.notice_of(story.round.id))
+    objection = voids.object_to(story, find_result_notice(story.round.id))
     voids.acknowledge_at_deadline(story, objection)
-    story.to(queries.notice_of(story.round.id).gate_unconfirmed_at)
+    story.to(find_result_notice(story.round.id).gate_unconfirmed_at)
     assert story.round.number == 1
     voids.uphold(story, objection, "substance")
     story.to(story.clock.now())
@@ -176,7 +177,7 @@ def test_rest_is_voted_on_once_more_and_then_decided_by_the_council(adopted, tmp
     answer_calls(story, deniers=["resident30"])
     assert "改由议事会记名逐项表决" in list_motions(story)[0]
     story.wait_for("D3", [story.adopt()])
-    notice = queries.notice_of(queries.round_or_404("FT-LH-2026-R2").id)
+    notice = find_result_notice(queries.round_or_404("FT-LH-2026-R2").id)
     visits = Visits(story.app, story.clock)
     assert "改由议事会记名逐项表决" in visits.sees("", f"/notices/{notice.code}")
     explained = [
@@ -200,7 +201,7 @@ def test_rest_is_voted_on_once_more_and_then_decided_by_the_council(adopted, tmp
 
 
 def test_upheld_objection_to_the_procedure_returns_the_safe_winner_too(adopted):
-    voids.uphold(adopted, voids.object_to(adopted, queries.notice_of(adopted.round.id)))
+    voids.uphold(adopted, voids.object_to(adopted, find_result_notice(adopted.round.id)))
     adopted.to(adopted.clock.now())
     assert (adopted.round.number, adopted.codes) == (2, [BENCHES, FILM, LIGHTS])
 
@@ -211,7 +212,7 @@ def test_pages_api_and_open_data_call_only_the_safe_winner_funded(adopted, clien
     assert "19 人投票，1 个项目入选" in result
     assert f"《露天电影》（{FILM}）去掉1张选票就可能落选，不予确认。" in result
     assert "重新交由居民投票" in visits.sees("", f"/proposals/{FILM}")
-    assert "待重新表决" in visits.sees("", f"/notices/{queries.notice_of(adopted.round.id).code}")
+    assert "待重新表决" in visits.sees("", f"/notices/{find_result_notice(adopted.round.id).code}")
     assert count_notifications("resident01", "将重新交由居民投票") == 2
     projects = client.get(f"/api/v1{ROUND}/result").json["projects"]
     assert [(row["funded"], row["in_doubt"]) for row in projects] == [

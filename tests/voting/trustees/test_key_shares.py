@@ -19,7 +19,6 @@ from micro_projects.community.people.leave import actions as leave_actions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.portal.task_queries import list_own_steps
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys as round_keys
@@ -32,6 +31,7 @@ from micro_projects.voting.trustees.mnemonics import Share
 from micro_projects.voting.trustees.models import KeyShare
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_own_steps
 from support.papers import entry_of, handed_in, leave_office
 from support.task_lists import list_package_tasks
 from support.trustees import LOGINS, collect_share, confirm, freeze_with_trustees, open_with_shares

@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 FILE = Path(__file__).with_name("dictionary.toml")
-TYPES = ("code", "text", "integer", "percent", "money", "day", "instant", "boolean", "hash", "url")
 UNITS = {"money": "CNY", "percent": "%", "instant": "UTC+08:00"}
 """The unit of each column type that has one."""
 

@@ -194,11 +194,6 @@ class Run(ABC):
         assert bounds is not None
         self.course.bought.append(self.pay(bounds))
 
-    def stand(self, project: int) -> Fraction | None:
-        """Return the exact price per supporter per unit of cost now, or None if it is unaffordable."""
-        bounds = self.look(project, 0.0, inf)
-        return None if bounds is None else self.rho(bounds)
-
     def go(
         self, voters: Mapping[int, int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:

@@ -2,8 +2,7 @@
 
 `Allocation.trace` is a `Trace` under the Equal Shares rules and None under the greedy rules. Every voter starts
 with `start`. At each purchase a supporter pays `price`, or their whole balance if that is less, so every balance
-follows from `purchases`. The functions in `flows.py` derive the per-project `SupporterFunds` and
-`ProjectPosition`.
+follows from `purchases`. `flows.py` derives each project's `SupporterFunds`.
 """
 
 from __future__ import annotations
@@ -89,16 +88,3 @@ class SupporterFunds:
     start: Fraction
     paid: tuple[Fraction, ...]
     left: Fraction
-
-
-@dataclass(frozen=True, slots=True)
-class ProjectPosition:
-    """One project's position before purchase number `round` (from 0), or after the last purchase.
-
-    `money`: its supporters' combined balance. `rho`: the ρ at which it could have been bought; None if `money` was
-    below its cost. A project that is bought, excluded or withdrawn has no further entries.
-    """
-
-    round: int
-    money: Fraction
-    rho: Fraction | None

@@ -35,6 +35,7 @@ from micro_projects.supervision.audits.flags import audit_trail_queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -113,7 +114,7 @@ def test_final_import_step_checks_only_recent_changes(inside: Flask, founded: An
 @pytest.mark.each_database
 def test_roll_changed_during_import_is_compared_again(inside: Flask, founded: Any) -> None:
     place = founded.place()
-    lines, leaves = [*roll_lines(place.id), *people()], queries.roll(place.id)[-1]
+    lines, leaves = [*roll_lines(place.id), *people()], list_roll_entries(place.id)[-1]
 
     def meanwhile(done: int, of: int) -> None:
         if (done, of) == (500, MANY):

@@ -18,6 +18,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_roll_entries
 
 pytestmark = pytest.mark.integration
 IMPORT = f"/c/{PLACE}/roll/import"
@@ -50,7 +51,7 @@ def import_list(worker, text, *answers, **button):
 
 def list_roll(app):
     with app.app_context():
-        entries = queries.roll(place_queries.place(PLACE).id)
+        entries = list_roll_entries(place_queries.place(PLACE).id)
         names = queries.secrets([entry.person_id for entry in entries], "name")
         return [f"{names[entry.person_id]} {entry.household}" for entry in entries]
 
@@ -208,7 +209,7 @@ def test_staff_decide_in_one_answer_whether_a_name_at_two_flats_is_one_person(ap
 
 def remove_first_resident(app, worker, reason):
     with app.app_context():
-        entry = queries.roll(place_queries.place(PLACE).id)[0]
+        entry = list_roll_entries(place_queries.place(PLACE).id)[0]
         entry_id, code = entry.id, entry.code
     worker.submit(f"/c/{PLACE}/roll/{code}", "/remove", reason=reason)
     return entry_id

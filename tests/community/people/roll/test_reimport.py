@@ -26,6 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_roll_entries
 
 YANG = RollLine(3, "杨军", "999999196903077224", "13867962541", "2栋0102", None, "50_64", "female")
 FAN = RollLine(4, "范飞怡", "999999198601155003", "", "3栋0103", None, "35_49", "female")
@@ -134,7 +135,7 @@ def test_reimport_applies_only_differences_and_keeps_history(inside, founded):
     found = import_comparison.compare_with_roll(place, lines).comparison
     assert (found.new, found.gone, found.changed, found.same) == ([], [], [], 300)
 
-    before = {entry.person_id: entry.id for entry in queries.roll(place.id)}
+    before = {entry.person_id: entry.id for entry in list_roll_entries(place.id)}
     gone = queries.person_with("national_id", "DEMO00000299")
     arrived = queries.person_with("national_id", "DEMO90000001")
     comes = RollLine(900, queries.secret(arrived, "name"), "DEMO90000001", "13900000001", "77", None)

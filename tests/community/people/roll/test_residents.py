@@ -18,6 +18,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -89,7 +90,7 @@ def test_partial_search_finds_residents_of_own_community_only(app, founded, thre
 def test_tick_backfills_search_index_for_existing_residents(app, founded):
     with app.test_request_context():
         assert db.session.scalar(select(func.count()).select_from(RollClue)) == 0
-        entry = queries.roll(founded.community)[7]
+        entry = list_roll_entries(founded.community)[7]
         name = queries.secret(entry.person_id, "name")
         db.session.rollback()
         tick(app)

@@ -11,6 +11,7 @@ from micro_projects import tables
 from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.tables import rows
 from support.founded import PASSWORD
+from support.lookups import list_roll_entries
 
 pytestmark = [pytest.mark.founded, pytest.mark.fast]
 
@@ -199,11 +200,10 @@ def test_worker_resets_password_and_removes_resident_with_reason(client, app, fo
 def test_a_resident_without_an_account_gets_one_at_the_counter(client, app, founded):
     sign_in(client, "worker1")
     confirm(client, send(client, GOOD))
-    from micro_projects.community.people import queries
     from micro_projects.community.places import queries as place_queries
 
     with app.app_context():
-        code = queries.roll(place_queries.place("FT-LH").id)[-1].code
+        code = list_roll_entries(place_queries.place("FT-LH").id)[-1].code
     at = f"{ROLL}/{code}"
     assert (
         client.post(

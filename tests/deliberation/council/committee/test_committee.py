@@ -26,13 +26,13 @@ from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.seats import integrity as seat_integrity
 from micro_projects.deliberation.council.seats import renewal_actions
 from micro_projects.deliberation.council.sessions import actions as session_actions
-from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.lookups import list_latest_entries
 from support.task_lists import list_package_tasks
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -97,7 +97,7 @@ def test_committee_is_established_only_by_carried_motion(council: Council, waiti
     assert there is not None
     assert (len(there.members), there.purposes) == (7, ["project.vary"])
     assert committee_queries.in_force(place.id, date(2028, 1, 1)) is None
-    assert "committee.set" in [e.kind for e in log_queries.entries_below(place.path, 0, 9)]
+    assert "committee.set" in [e.kind for e in list_latest_entries(place.path, 9)]
     draft(council, range(3, 9))
     council.convene()
     carry(council)

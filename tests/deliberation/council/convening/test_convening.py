@@ -32,6 +32,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.founded import PASSWORD
+from support.lookups import list_latest_entries
 from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
@@ -152,7 +153,7 @@ def test_residents_can_petition_for_session(council: Council, waiting: FakeAgend
     petition = petition_queries.requirements(place.id)[1][0]
     run_action(petition_actions.sign, council.as_("resident03"), petition)
     assert (petition.state, petition.days) == ("reached", 2)
-    kinds = [e.kind for e in log_queries.entries_below(place.path, 0, 5)]
+    kinds = [e.kind for e in list_latest_entries(place.path, 5)]
     assert "session.required" in kinds
     council.pass_days(4)
     db.session.rollback()

@@ -21,11 +21,11 @@ from micro_projects.deliberation.council.seats import integrity as seat_integrit
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_latest_entries
 from support.task_lists import find_task_lines, list_package_tasks
 from support.terms import takes_office
 
@@ -58,7 +58,7 @@ def seat(council: Council, number: int) -> CouncilSeat:
 
 def kinds(council: Council) -> list[str]:
     """What the community disclosed, newest first."""
-    return [e.kind for e in log_queries.entries_below(council.founded.place().path, 0, 20)]
+    return [e.kind for e in list_latest_entries(council.founded.place().path, 20)]
 
 
 def leave(council: Council, n: int, **more: Any) -> None:
@@ -182,7 +182,7 @@ def test_tied_by_election_is_void_and_draw_needs_six_dice(council: Council) -> N
     assert (row.state, kinds(council)[0]) == ("void", "seat.by_election_void")
     row = announce(council, 7, "resident05", "resident06", how="lot")
     assert row.log_root
-    assert "六次骰子" in log_queries.entries_below(place.path, 0, 1)[0].sentence  # named beforehand
+    assert "六次骰子" in list_latest_entries(place.path, 1)[0].sentence  # named beforehand
     council.clock.forward(timedelta(days=3))
     row = seat_queries.by_election(place.id, row.id)
     for wrong in ("", "a", "1", "352714"):
@@ -241,7 +241,7 @@ def test_counted_by_election_delay_is_attributed_to_certifiers(council: Council)
     run_action(election_actions.enter_result, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=61))
     council.tick()
-    [late] = [e for e in log_queries.entries_below(place.path, 0, 20) if e.kind == "seat.vacant_overdue"]
+    [late] = [e for e in list_latest_entries(place.path, 20) if e.kind == "seat.vacant_overdue"]
     assert "由居务监督委员会负责" in late.sentence
     notified = db.session.query(Notification).filter_by(msgid=late.sentence)
     assert {notification.person_id for notification in notified} == {council.as_("affairs").id}

@@ -18,10 +18,10 @@ from micro_projects.deliberation.council.petitions import actions as petition_ac
 from micro_projects.deliberation.council.seats import election_actions, member_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.sessions import petition_queries, queries
-from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_latest_entries
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：预览将公开的通知", "取消会议，并通知全体成员"
@@ -29,7 +29,7 @@ NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：预览将公开的通�
 
 def disclosed(council: Council) -> list[str]:
     """What the community disclosed, newest first."""
-    return [e.kind for e in log_queries.entries_below(council.founded.place().path, 0, 20)]
+    return [e.kind for e in list_latest_entries(council.founded.place().path, 20)]
 
 
 def test_attendees_are_notified_of_move_or_cancellation(council: Council) -> None:

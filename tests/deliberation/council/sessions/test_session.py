@@ -28,6 +28,7 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_latest_entries
 from support.scheduler_races import run_job_after_change
 from support.task_lists import find_task_lines, list_package_tasks
 
@@ -799,7 +800,7 @@ def test_fifth_of_members_petition_for_session_and_delay_is_disclosed(
     )
     council.pass_days(8)
     assert petition.overdue_at is not None
-    kinds = [e.kind for e in log_queries.entries_below(place.path, 0, 5)]
+    kinds = [e.kind for e in list_latest_entries(place.path, 5)]
     assert "session.requirement_overdue" in kinds
     when = council.now + timedelta(days=4)
     session = run_action(convening_actions.convene, council.as_("officer"), place, when, "二楼")

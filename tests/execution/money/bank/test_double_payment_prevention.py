@@ -26,10 +26,10 @@ from micro_projects.execution.money.bank.differences.queries import comparison
 from micro_projects.execution.money.bank.orders import actions as order_actions
 from micro_projects.execution.money.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.money.bank.statements import match_actions
-from micro_projects.execution.money.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
 from micro_projects.reports.review.queries import list_bank_lines
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_undecided_lines
 from support.notifications import count_notifications
 from support.terms import takes_office
 
@@ -131,7 +131,7 @@ def test_batch_line_matches_order_with_or_without_unpaid_items(bank: Bank, unpai
     if len(unpaid) < 3:
         submit_line_decision(bank, "1/1/undo")
     submit_line_decision(bank, "1/1", what="FT-LH-F1")
-    assert statement_queries.undecided(bank.account.id) == []
+    assert list_undecided_lines(bank.account.id) == []
     assert [payment.number for payment in queries.to_order(bank.place.path)] == (
         [3] if line == -3_000 else []
     )
@@ -147,7 +147,7 @@ def test_fully_returned_order_is_not_auto_matched_as_paid(bank: Bank) -> None:
     assert [payment.code for payment in queries.to_order(bank.place.path)] == codes
     create_and_send_order(bank, codes)
     import_lines_separately(bank, (-3_000, "FT-LH-F2"))
-    assert [row.statement for row in statement_queries.undecided(bank.account.id)] == [1, 2]
+    assert [row.statement for row in list_undecided_lines(bank.account.id)] == [1, 2]
 
 
 def reorder_unpaid_advance(bank: Bank) -> str:

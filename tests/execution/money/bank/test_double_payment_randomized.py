@@ -15,10 +15,10 @@ from builders.bank import Bank, Entry, csv_of, name
 from micro_projects.execution.money.bank import integrity, queries
 from micro_projects.execution.money.bank.differences.queries import comparison
 from micro_projects.execution.money.bank.statements import match_actions
-from micro_projects.execution.money.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.lookups import list_undecided_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SUM, OPENING = Money.yuan(2_000), Money.yuan(90_000)
@@ -103,7 +103,7 @@ class PaymentSimulation:
 
     def explain(self) -> None:
         bank = self.bank
-        for row in statement_queries.undecided(bank.account.id):
+        for row in list_undecided_lines(bank.account.id):
             if row.line.amount == SUM and not self.careless:
                 choice = self.dice.choice(("bank_error", match_actions.EARLIER_ATTEMPT))
                 with begin_write() as now:

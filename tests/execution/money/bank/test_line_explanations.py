@@ -13,12 +13,12 @@ from builders.bank import NUMBERS, Bank, Entry, csv_of
 from micro_projects.execution.money.bank import refusals
 from micro_projects.execution.money.bank.models import BankMatch
 from micro_projects.execution.money.bank.statements import explain_actions, explain_queries
-from micro_projects.execution.money.bank.statements import queries as statement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
+from support.lookups import list_undecided_lines
 from support.people import People
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def import_wage_statement(bank: Bank, month: int) -> None:
 
 
 def list_undecided_amounts(bank: Bank) -> list[Money]:
-    return [row.line.amount for row in statement_queries.undecided(bank.account.id)]
+    return [row.line.amount for row in list_undecided_lines(bank.account.id)]
 
 
 def find_checked_lines(page: str) -> list[str]:

@@ -30,6 +30,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.transactions import begin_write
 from support import integrity_checks
+from support.lookups import list_undecided_lines
 from support.notifications import count_notifications
 from support.people import People
 from support.state_cache import cached_state
@@ -135,7 +136,7 @@ def test_returned_refund_can_be_reordered(owing: Bank) -> None:
     import_line(-400, 9_000, "1")
     back = import_line(400, 8_600, "2", f"退汇{line.code}")
     (description,) = line_display.prepare_lines(
-        owing.place.path, statement_queries.undecided(owing.account.id), clear=False
+        owing.place.path, list_undecided_lines(owing.account.id), clear=False
     )
     assert (description.state, description.what) == (
         "款项退回",
@@ -255,7 +256,7 @@ def test_explanation_rule_skips_returned_refund_without_code(owing: Bank, who: s
         Entry(today, sum_, "租户", text="转账"),
     ]
     owing.imported(csv_of(entries, Money.yuan(9_000)))
-    assert [row.line.number for row in statement_queries.undecided(owing.account.id)] == [2]
+    assert [row.line.number for row in list_undecided_lines(owing.account.id)] == [2]
 
 
 def test_account_submitter_cannot_confirm_it(owing: Bank) -> None:

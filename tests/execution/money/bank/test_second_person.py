@@ -13,12 +13,12 @@ from builders.visitors import Visits
 from micro_projects.community.audit_trail.models import AuditEntry
 from micro_projects.execution.money.bank.differences.queries import comparison
 from micro_projects.execution.money.bank.rules import find_months_above
-from micro_projects.execution.money.bank.statements import queries as statement_queries
 from micro_projects.execution.money.bank.statements import review_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.audits.flags.money_queries import find_explained_months
 from support.client import read_refusal
+from support.lookups import list_undecided_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HERE = "/c/FT-LH/bank"
@@ -47,7 +47,7 @@ def pending(bank):
 
 def unexplained(bank):
     db.session.rollback()
-    return [-row.line.amount.fen // 100 for row in statement_queries.undecided(bank.account.id)]
+    return [-row.line.amount.fen // 100 for row in list_undecided_lines(bank.account.id)]
 
 
 @pytest.mark.each_database

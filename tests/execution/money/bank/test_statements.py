@@ -18,11 +18,11 @@ from micro_projects.execution.money.bank.models import BankLine, PayingAccount
 from micro_projects.execution.money.bank.orders import actions as order_actions
 from micro_projects.execution.money.bank.statements import actions as statement_actions
 from micro_projects.execution.money.bank.statements import match_actions, upload_parsing
-from micro_projects.execution.money.bank.statements import queries as statement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
+from support.lookups import list_undecided_lines
 from support.people import People
 from support.statements import record_statements
 
@@ -35,7 +35,7 @@ ADVANCE = Money.yuan(-4_000)
 
 
 def undecided(bank: Bank) -> list[Money]:
-    return [row.line.amount for row in statement_queries.undecided(bank.account.id)]
+    return [row.line.amount for row in list_undecided_lines(bank.account.id)]
 
 
 def get_latest_line(bank: Bank) -> BankLine:
@@ -142,7 +142,7 @@ def test_replaced_account_keeps_open_lines_and_accepts_final_statement(bank: Ban
 
 
 def undecided_in(account: PayingAccount) -> list[Money]:
-    return [row.line.amount for row in statement_queries.undecided(account.id)]
+    return [row.line.amount for row in list_undecided_lines(account.id)]
 
 
 def test_grant_can_be_matched_manually(bank: Bank) -> None:
@@ -224,7 +224,7 @@ def test_returned_line_matches_once_payment_is_reversed(bank: Bank) -> None:
     back = Entry(bank.today(), -ADVANCE, name(1), NUMBERS[1], "退汇 户名不符")
     bank.imported(csv_of([out, back], OPENING))
     assert undecided(bank) == [-ADVANCE]
-    (came_back,) = (row.line for row in statement_queries.undecided(bank.account.id))
+    (came_back,) = (row.line for row in list_undecided_lines(bank.account.id))
     assert came_back.returned_id is not None
     bank.taken_back()
     with begin_write() as now:

@@ -6,7 +6,6 @@ import pytest
 
 from builders.oversight import SupervisionScenario
 from builders.projects import link_to_bidder
-from micro_projects.community.inbox import queries as inbox_queries
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.execution.project import parties
@@ -16,6 +15,7 @@ from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import actions, queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.transactions import begin_write
+from support.lookups import count_unread
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
@@ -44,7 +44,7 @@ def drawn(works: SupervisionScenario) -> SupervisionScenario:
 def test_finding_is_answered_reviewed_and_closed(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     assert finding.code == f"{drawn.code}-F1"
-    assert inbox_queries.unread(drawn.person("worker1")) == 1
+    assert count_unread(drawn.person("worker1")) == 1
     assert parties.open_findings(drawn.project) == [finding.id]
     drawn.answered(finding)
     perform(actions.close, drawn.as_(drawn.seated()[0]), finding, "看过了，好了")
@@ -141,7 +141,7 @@ def test_only_responsible_staff_can_answer_finding(drawn: SupervisionScenario, l
 def test_contractor_can_answer_findings_only_on_own_project(drawn: SupervisionScenario) -> None:
     drawn.registered().procuring().quoted().awarded().contracted()
     finding = drawn.found()
-    assert inbox_queries.unread(drawn.person("contractor1")) >= 1
+    assert count_unread(drawn.person("contractor1")) >= 1
     assert refusal_code(actions.answer, drawn.as_("contractor2"), finding, "x") == "not_your_project"
     perform(actions.answer, drawn.as_("contractor1"), finding, "已换新")
     assert finding.state == "answered"

@@ -22,6 +22,7 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.web.transactions import begin_write
+from support.lookups import count_unread
 from support.task_lists import find_task_lines
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
@@ -66,7 +67,7 @@ def test_draw_seats_two_supervisors_with_reserves_and_is_reproducible(works: Sup
     assert {"lot.prepared", "supervision.population", "lot.drawn", "supervision.seats"} <= set(
         disclosed_kinds(works)
     )
-    assert inbox_queries.unread(works.person(works.seated()[0])) >= 2
+    assert count_unread(works.person(works.seated()[0])) >= 2
 
 
 def test_reserve_volunteers_are_notified_of_draw_result(works: SupervisionScenario) -> None:

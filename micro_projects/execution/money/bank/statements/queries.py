@@ -91,11 +91,6 @@ def unmatched() -> Any:
     return ~exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
 
 
-def undecided(account_id: int, after: int = 0, limit: int | None = None) -> Sequence[BankRow]:
-    """Return an account's unreconciled lines with ids above `after`, oldest first."""
-    return undecided_of([account_id], after, limit)
-
-
 def undecided_of(
     accounts: Collection[int],
     after: int = 0,
