@@ -7,7 +7,6 @@ from flask.typing import ResponseReturnValue
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from micro_projects.assisted_service import disowning
 from micro_projects.assisted_service.blueprint import bp
 from micro_projects.community.people.requests.join_queries import joins_by_link
 from micro_projects.community.places import queries as place_queries
@@ -21,6 +20,7 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.security import referring_path, same_site
+lazy from micro_projects.assisted_service import disowning
 
 _NOT_CONFIDENTIAL = ("proposal.", "deliberation.", "ballot.")
 

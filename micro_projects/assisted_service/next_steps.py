@@ -20,8 +20,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord, Remedy
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
-from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds import queries as round_queries
+lazy from micro_projects.voting.freezing.queries import find_join_deadline
 
 CHECK = N_("%(number)s 位居民待核对身份（开通账号、重设密码、更改姓名或住址）")
 STAGE = N_("等待核对身份")

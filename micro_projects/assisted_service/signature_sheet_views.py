@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
-from micro_projects.assisted_service import queries, rules
 from micro_projects.assisted_service.blueprint import bp
 from micro_projects.community.people.roll import search
 from micro_projects.community.people.roll.search import Hit, SearchResult
@@ -16,7 +15,7 @@ from micro_projects.community.people.roll.views import get_managed_community
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.proposals.proposal import seconding_queries, signature_sheet_actions
+from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import NO_PROPOSAL, OPEN_TO_SUPPORT
 from micro_projects.proposals.proposal.transitions import is_worker
@@ -25,6 +24,8 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.transactions import begin_form_write
+lazy from micro_projects.assisted_service import queries, rules
+lazy from micro_projects.proposals.proposal import signature_sheet_actions
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,7 +9,6 @@ from flask import current_app, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from werkzeug.exceptions import HTTPException
 
-from micro_projects.assisted_service import queries, rules, service_options
 from micro_projects.assisted_service.blueprint import bp
 from micro_projects.community.people.roll import households, search
 from micro_projects.community.people.roll.views import get_managed_community
@@ -21,7 +20,6 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT
 from micro_projects.proposals.proposal.transitions import is_worker
-from micro_projects.voting.codes import validation as code_validation
 from micro_projects.voting.codes.views import to_ballot
 from micro_projects.web.access import NOT_ALLOWED, allow
 from micro_projects.web.context import get_actor, now
@@ -29,6 +27,8 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.security import same_site
+lazy from micro_projects.assisted_service import queries, rules, service_options
+lazy from micro_projects.voting.codes import validation as code_validation
 
 _COUNTER_ROLES = frozenset({"worker", "admin"})
 

@@ -16,9 +16,8 @@ from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, Unsaved, 
 from micro_projects.community.files.forms import UploadField
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.conditions import actions, activities, queries, rules
+from micro_projects.proposals.conditions import queries, rules
 from micro_projects.proposals.conditions.forms import ActivityRiskForm, RiskForm, suggest_assessor
-from micro_projects.proposals.conditions.risk_actions import assess_risk
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.redacted_text import redact_versions
@@ -29,6 +28,8 @@ from micro_projects.web.forms import (
     at_most,
     reject_personal_numbers,
 )
+lazy from micro_projects.proposals.conditions import actions, activities
+lazy from micro_projects.proposals.conditions.risk_actions import assess_risk
 
 ANSWERS = build_choices({"signed": N_("有签字的文件"), "none": N_("不适用")}, N_("暂不登记"))
 _NOT_NEEDED = {"consent": N_("不适用：是社区自己的场地"), "maintainer": N_("不适用：不需要日常养护")}

@@ -10,12 +10,12 @@ from flask_babel import gettext as _
 
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import Row, RowForm, Unsaved
-from micro_projects.deliberation.discussion.amendments.keeping import keep_answers, load_outdated
 from micro_projects.deliberation.discussion.opinions.rules import KINDS
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import CONDITIONS
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.forms import Form
+lazy from micro_projects.deliberation.discussion.amendments.keeping import keep_answers, load_outdated
 
 _LABELS = {**CONDITIONS, **KINDS}
 

@@ -14,7 +14,6 @@ from wtforms.validators import Optional
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, Unsaved, build_choices
 from micro_projects.deliberation.discussion.opinions import queries, rules
-from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
 from micro_projects.deliberation.discussion.opinions.forms import BaseOpinionForm, ItemsField
 from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER, takes_opinions
 from micro_projects.kernel.refusal import N_, require
@@ -24,6 +23,7 @@ from micro_projects.web.forms import (
     at_most,
     reject_personal_numbers,
 )
+lazy from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
 
 
 class SharedOpinionForm(BaseOpinionForm):

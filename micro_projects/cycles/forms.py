@@ -25,9 +25,7 @@ from wtforms.validators import InputRequired, NumberRange, StopValidation
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.cycles import schedule
-from micro_projects.cycles.presets import refit_limits
 from micro_projects.cycles.ruleset.definition import ALWAYS_ON, Ruleset
-from micro_projects.cycles.ruleset.display import format_fault
 from micro_projects.cycles.ruleset.groups import ENTRIES
 from micro_projects.cycles.ruleset.rule_spec import LINES, MONEY, ONE, SEVERAL, SHARE, TEXT, YES, RuleSpec
 from micro_projects.cycles.ruleset.validation import Fault
@@ -35,6 +33,8 @@ from micro_projects.kernel.clock import YEARS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.forms import Form, MoneyField, reject_personal_numbers
+lazy from micro_projects.cycles.presets import refit_limits
+lazy from micro_projects.cycles.ruleset.display import format_fault
 
 _REQUIRED = InputRequired(_l("请填写此项。"))
 _DATE_ERROR = _l("请填写日期，例如 2026-03-02。")

@@ -13,12 +13,11 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
-from micro_projects.cycles import actions, hookspecs, plan_form_help, queries, rules, schedule
+from micro_projects.cycles import actions, hookspecs, queries, rules, schedule
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import OpenCycle, PlanCycle, build_initial_data, ruleset_to_form_data
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.presets import DEFAULT_PRESET, build_ruleset, offer_new_rules
-from micro_projects.cycles.ruleset import display, validation
+from micro_projects.cycles.ruleset import validation
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.clock import YEARS
 from micro_projects.kernel.refusal import Refused, require
@@ -30,6 +29,9 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import guard_edit, record_values
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.cycles import plan_form_help
+lazy from micro_projects.cycles.presets import DEFAULT_PRESET, build_ruleset, offer_new_rules
+lazy from micro_projects.cycles.ruleset import display
 
 
 @bp.get("/c/<place>/cycles/new")

@@ -9,17 +9,17 @@ from micro_projects.disclosure.corrections import queries as correction_queries
 from micro_projects.disclosure.corrections.records import Correctable
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.execution.on_screen.acceptance.actions import build_delivery_figures
-from micro_projects.execution.on_screen.acceptance.correctable import list_fault_records
-from micro_projects.execution.on_screen.contracts.correctable import list_contract_records
-from micro_projects.execution.on_screen.milestones.correctable import list_delivery_records
 from micro_projects.execution.project import queries as project_queries
-from micro_projects.execution.project.correctable import list_description_records
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.updates.monthly_notice import rebuild_updates
 from micro_projects.extensions import db
 from micro_projects.proposals.correctable import list_shared_records
 from micro_projects.proposals.proposal.models import Proposal
+lazy from micro_projects.execution.on_screen.acceptance.actions import build_delivery_figures
+lazy from micro_projects.execution.on_screen.acceptance.correctable import list_fault_records
+lazy from micro_projects.execution.on_screen.contracts.correctable import list_contract_records
+lazy from micro_projects.execution.on_screen.milestones.correctable import list_delivery_records
+lazy from micro_projects.execution.project.correctable import list_description_records
+lazy from micro_projects.execution.project.updates.monthly_notice import rebuild_updates
 
 
 def list_project_records(subject: SubjectRow) -> list[Correctable]:

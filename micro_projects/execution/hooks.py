@@ -36,29 +36,18 @@ from micro_projects.execution.imported.next_steps import list_steps as list_open
 from micro_projects.execution.imported.review_actions import apply_upheld_objection
 from micro_projects.execution.imported.review_queries import describe_subjects, find_interested_people
 from micro_projects.execution.next_steps.steps import list_awaited_motions, list_steps
-from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
 from micro_projects.execution.on_screen.acceptance import queries as acceptance_queries
-from micro_projects.execution.on_screen.contracts import actions as contract_actions
 from micro_projects.execution.on_screen.contracts import variation_actions
 from micro_projects.execution.on_screen.procurement import actions as procurement_actions
-from micro_projects.execution.on_screen.procurement import award_actions, role_change_actions
 from micro_projects.execution.on_screen.procurement import queries as procurement_queries
+from micro_projects.execution.on_screen.procurement import role_change_actions
 from micro_projects.execution.on_screen.settlement import actions as settlement_actions
 from micro_projects.execution.on_screen.settlement.models import Termination
-from micro_projects.execution.papers.booking import rebalance
 from micro_projects.execution.papers.disputes import may_open_disputed_scan
 from micro_projects.execution.papers.next_steps import list_steps as list_paper_steps
-from micro_projects.execution.papers.outcome_actions import disclose_outcomes
 from micro_projects.execution.papers.printing.actions import adopt_early_sheet
 from micro_projects.execution.papers.printing.application_views import render_application_link
-from micro_projects.execution.project import (
-    actions,
-    award_queries,
-    hook_queries,
-    overdue_actions,
-    queries,
-    task_actions,
-)
+from micro_projects.execution.project import actions, award_queries, hook_queries, queries, task_actions
 from micro_projects.execution.project.card_queries import select_terminated
 from micro_projects.execution.project.disclosure_actions import as_corrected, is_latest_notice
 from micro_projects.execution.project.ending import describe_delivery
@@ -66,7 +55,6 @@ from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.milestone_notifications import find_milestones
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.obstacle_queries import list_payment_obstacles
-from micro_projects.execution.project.termination import termination_actions
 from micro_projects.execution.project.urgent import actions as urgent_project_actions
 from micro_projects.execution.project.urgent import rules as urgent_rules
 from micro_projects.execution.project.urgent.queries import list_payment_holds
@@ -82,6 +70,13 @@ from micro_projects.proposals.proposal.status_labels import ANSWERS_NOW
 from micro_projects.web import context
 from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
+lazy from micro_projects.execution.on_screen.acceptance import actions as acceptance_actions
+lazy from micro_projects.execution.on_screen.contracts import actions as contract_actions
+lazy from micro_projects.execution.on_screen.procurement import award_actions
+lazy from micro_projects.execution.papers.booking import rebalance
+lazy from micro_projects.execution.papers.outcome_actions import disclose_outcomes
+lazy from micro_projects.execution.project import overdue_actions
+lazy from micro_projects.execution.project.termination import termination_actions
 
 
 def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from cryptography import x509
+lazy from cryptography import x509
 
 from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.disclosure.extensions.uptime_watch import INSTALLER_MARK

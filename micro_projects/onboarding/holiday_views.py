@@ -13,12 +13,10 @@ from flask.typing import ResponseReturnValue
 from micro_projects import tables
 from micro_projects.community.people import pending_files
 from micro_projects.community.people.rules import FORM_INCOMPLETE
-from micro_projects.community.places import calendar_file, holiday_notice
 from micro_projects.community.places import queries as place_queries
-from micro_projects.community.places.calendar_file import CALENDAR, Day
 from micro_projects.disclosure.notices import preview_page
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.onboarding import actions, queries
+from micro_projects.onboarding import queries
 from micro_projects.onboarding.blueprint import bp
 from micro_projects.onboarding.forms import CalendarFile, Holidays
 from micro_projects.web.access import allow
@@ -31,6 +29,9 @@ from micro_projects.web.import_feedback import ImportPreview, build_preview, for
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 from micro_projects.web.preview import SEEN, PreviewRequired, publish
+lazy from micro_projects.community.places import calendar_file, holiday_notice
+lazy from micro_projects.community.places.calendar_file import CALENDAR, Day
+lazy from micro_projects.onboarding import actions
 
 MOST_FAULTS = 100
 """The maximum number of invalid rows listed. Any invalid row rejects the whole file."""

@@ -10,9 +10,6 @@ from datetime import date
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.name_matching import Key, strip_level_suffix
 from micro_projects.kernel.refusal import N_
-from micro_projects.onboarding import cell_parsers
-from micro_projects.onboarding.area_tree import NO_ABOVE, Tree
-from micro_projects.onboarding.areas import add_areas
 from micro_projects.onboarding.plan import (
     NO_DISTRICT,
     ListedPerson,
@@ -22,10 +19,13 @@ from micro_projects.onboarding.plan import (
     Remark,
     WorkbookRow,
 )
-from micro_projects.onboarding.row_parser import OF_COMMUNITY
-from micro_projects.onboarding.sheets import Rows
 from micro_projects.tables.cell_types import compact, says_none
 from micro_projects.tables.reading import GUESSED, RECALLED, REPLACED
+lazy from micro_projects.onboarding import cell_parsers
+lazy from micro_projects.onboarding.area_tree import NO_ABOVE, Tree
+lazy from micro_projects.onboarding.areas import add_areas
+lazy from micro_projects.onboarding.row_parser import OF_COMMUNITY
+lazy from micro_projects.onboarding.sheets import Rows
 
 EVERYBODY = "全体居民"  # zh only
 

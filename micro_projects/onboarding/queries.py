@@ -11,7 +11,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 
 from micro_projects.community.audit_trail.models import SubjectRow
-from micro_projects.community.people import identity, staff_import
+from micro_projects.community.people import identity
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.deaths.queries import load_deceased
 from micro_projects.community.people.matching import bare, may_be_one_name
@@ -28,10 +28,12 @@ from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal
-from micro_projects.onboarding import administrator, plan_builder, rules, sheets
+from micro_projects.onboarding import plan_builder, rules
 from micro_projects.onboarding.plan import ListedPerson, Member, Office, Plan, Remark
 from micro_projects.tables import Choices, Workbook
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.community.people import staff_import
+lazy from micro_projects.onboarding import administrator, sheets
 
 district = place_queries.district
 

@@ -14,10 +14,8 @@ from micro_projects.community.people import rules as people_rules
 from micro_projects.community.people.role_conflict_queries import format_warnings
 from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.onboarding import actions, administrator, queries, rules, setup_code, summary
-from micro_projects.onboarding import template as onboarding_template
+from micro_projects.onboarding import queries, rules, setup_code
 from micro_projects.onboarding.blueprint import bp
-from micro_projects.onboarding.columns import COLUMNS
 from micro_projects.onboarding.forms import (
     ConfirmAdditionsForm,
     ConfirmSetupForm,
@@ -38,6 +36,9 @@ from micro_projects.web.import_feedback import build_preview
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.import_questions import ColumnQuestions
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.onboarding import actions, administrator, summary
+lazy from micro_projects.onboarding import template as onboarding_template
+lazy from micro_projects.onboarding.columns import COLUMNS
 
 _SETUP_KEY = "founding"
 _ENTRANCES = frozenset({"front.home", "front.help_page", "people.sign_in", "notices.logs"})

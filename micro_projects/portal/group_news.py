@@ -44,8 +44,8 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight.visits.models import Inspection
-from micro_projects.voting.freezing.queries import find_join_deadline
 from micro_projects.voting.rounds.models import Round
+lazy from micro_projects.voting.freezing.queries import find_join_deadline
 
 WEEK = timedelta(days=7)
 _OCCASIONS = {

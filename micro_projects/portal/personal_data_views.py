@@ -10,7 +10,6 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.people.data_retention import actions
 from micro_projects.community.people.sign_in import sessions
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.portal import personal_data
 from micro_projects.portal.blueprint import bp
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -18,6 +17,7 @@ from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import ask_first
+lazy from micro_projects.portal import personal_data
 
 
 @bp.get("/account/data")

@@ -5,12 +5,12 @@ from __future__ import annotations
 from flask import Response, render_template
 from flask.typing import ResponseReturnValue
 
-from micro_projects.portal import sharing
 from micro_projects.portal.blueprint import bp
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.context import now
 from micro_projects.web.pdf.documents import pdf
+lazy from micro_projects.portal import sharing
 
 
 @bp.get("/pass-on/<kind>/<code>")

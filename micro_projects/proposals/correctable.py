@@ -28,7 +28,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal.actions import add_version
-from micro_projects.proposals.proposal.author_correction import Author
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.page_queries import authors
 from micro_projects.proposals.proposal.procedure import UNSCREENED
@@ -37,6 +36,7 @@ from micro_projects.proposals.proposal.redacted_text import OWN_WORDS, redact_ve
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, LONGEST_TITLE
 from micro_projects.proposals.proposal.transitions import require_no_vote
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.proposals.proposal.author_correction import Author
 
 ANNOTATED = N_("更正后的标题仅作为备注，已审查、表决的文本及其校验值不变。")
 _BESIDE = N_("原记录注明在旁，已签署文本的校验值、金额和表决结果不变。")

@@ -48,7 +48,6 @@ from micro_projects.proposals.proposal import (
     procedure,
     queries,
     rules,
-    urgent_actions,
 )
 from micro_projects.proposals.proposal.milestone_notifications import find_milestones
 from micro_projects.proposals.screening import actions as screening_actions
@@ -56,6 +55,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.correctable import list_decision_records
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.i18n.messages import AgendaDue, build_message
+lazy from micro_projects.proposals.proposal import urgent_actions
 
 READMIT_TITLE = N_("申诉：提案%(code)s《%(title)s》")
 READMIT_TEXT = N_("同意提案%(code)s《%(title)s》的申诉，恢复为通过初审，并补充公示。")

@@ -3,13 +3,13 @@
 from flask import Response, request
 from flask_babel import gettext as _
 
-from micro_projects.execution.money.funds.cashbook.display import CashbookSheet
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.export_views import send_export
-from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.formatting import day, get_place_name
+lazy from micro_projects.execution.money.funds.cashbook.display import CashbookSheet
+lazy from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
 
 _WIDTHS = (12, 20, 28, 28, 15, 15, 15, 12)
 

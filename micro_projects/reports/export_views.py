@@ -12,19 +12,20 @@ from micro_projects.community.files.models import WORKBOOK
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import require
-from micro_projects.reports import drafts, rules
+from micro_projects.reports import rules
 from micro_projects.reports.blueprint import bp
-from micro_projects.reports.compliance.export import build_sheets
 from micro_projects.reports.compliance.queries import load_report
-from micro_projects.reports.ledger import build_ledger
 from micro_projects.reports.scope import load_scope, load_years
-from micro_projects.reports.spreadsheet import write_workbook
 from micro_projects.supervision.audits import queries as audit_queries
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import WORD, save_as
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.reports import drafts
+lazy from micro_projects.reports.compliance.export import build_sheets
+lazy from micro_projects.reports.ledger import build_ledger
+lazy from micro_projects.reports.spreadsheet import write_workbook
 
 
 @bp.get("/reports/<place>/<int:year>/ledger.xlsx")

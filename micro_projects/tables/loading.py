@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from micro_projects.kernel import memory_budget
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.tables import delimited, html_tables, spreadsheet
 from micro_projects.tables.workbook import (
     EMPTY,
     KINDS,
@@ -14,6 +13,7 @@ from micro_projects.tables.workbook import (
     Workbook,
     remove_code_fences,
 )
+lazy from micro_projects.tables import delimited, html_tables, spreadsheet
 
 _BASE_BYTES = 64 * memory_budget.MEBIBYTE
 _GROWTH = 80

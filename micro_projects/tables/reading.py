@@ -10,13 +10,14 @@ from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import clean_line
-from micro_projects.tables import cell_types, headings, spreadsheet
+from micro_projects.tables import cell_types
 from micro_projects.tables.choices import READ, Choices, Layout, letter
 from micro_projects.tables.columns import CellError, Column, ColumnFormat, Table, normalize_heading
-from micro_projects.tables.headings import Headings
 from micro_projects.tables.row_kinds import LEAVE_OUT, UNSORTED_BLANK, LeftOut
 from micro_projects.tables.rows import Fault, Row, format_rows
 from micro_projects.tables.workbook import FILTERED, FORMULA_ERRORS, HIDDEN, STRUCK, Value, Workbook
+lazy from micro_projects.tables import headings, spreadsheet
+lazy from micro_projects.tables.headings import Headings
 
 TOO_MANY_ROWS = Refusal(
     "too_many_rows",

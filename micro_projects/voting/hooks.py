@@ -35,20 +35,7 @@ from micro_projects.proposals.proposal.disclosure_actions import objection_uphel
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import transition_proposal, who_decides
 from micro_projects.voting import channel_steps, hookspecs, next_steps
-from micro_projects.voting.decryption import actions as decryption_actions
-from micro_projects.voting.freezing.queries import (
-    cost_of,
-    is_not_repeated,
-    list_idle_cycles,
-    list_lacking_conditions,
-    never_rewritten,
-    review_until,
-    roll_until,
-    versions,
-)
-from micro_projects.voting.freezing.shortfall import find_unfunded_batches
 from micro_projects.voting.reconciliation import next_steps as reconciliation_next_steps
-from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation.correctable import list_explanation_records
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as result_files
@@ -68,6 +55,19 @@ from micro_projects.voting.trustees import next_steps as trustee_next_steps
 from micro_projects.web import context
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import AgendaDue, build_message
+lazy from micro_projects.voting.decryption import actions as decryption_actions
+lazy from micro_projects.voting.freezing.queries import (
+    cost_of,
+    is_not_repeated,
+    list_idle_cycles,
+    list_lacking_conditions,
+    never_rewritten,
+    review_until,
+    roll_until,
+    versions,
+)
+lazy from micro_projects.voting.freezing.shortfall import find_unfunded_batches
+lazy from micro_projects.voting.reconciliation import queries as reconciliation_queries
 
 ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(

@@ -36,12 +36,12 @@ from micro_projects.proposals.step_queries import (
     load_deliberation_notices,
 )
 from micro_projects.voting.double_entry.next_steps import iter_entry_steps
-from micro_projects.voting.freezing.queries import review_until
-from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.check_queries import allows_adoption, find_check, list_open_calls
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes, load_rounds
+lazy from micro_projects.voting.freezing.queries import review_until
+lazy from micro_projects.voting.reconciliation import queries as reconciliation_queries
 
 EARLIER_ROUND = N_("待上一轮表决的提案审定后，在本批次继续表决")
 

@@ -11,13 +11,9 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.rules import STAFF
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import round_panels, round_timeline
 from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots.forms import VoidForm
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.freezing.queries import review_until
-from micro_projects.voting.paper import specimen as paper_specimen
-from micro_projects.voting.reconciliation import pages as reconciliation_pages
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import pages, queries, restore_losses, rules, void_queries
 from micro_projects.voting.rounds.models import Round
@@ -31,6 +27,10 @@ from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.pdf import documents
 from micro_projects.web.preview import publish
+lazy from micro_projects.voting import round_panels, round_timeline
+lazy from micro_projects.voting.freezing.queries import review_until
+lazy from micro_projects.voting.paper import specimen as paper_specimen
+lazy from micro_projects.voting.reconciliation import pages as reconciliation_pages
 
 
 @bp.get("/c/<place>/<cycle:year>/rounds")

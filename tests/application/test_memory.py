@@ -21,21 +21,29 @@ pytestmark = pytest.mark.integration
 LARGE = ("numpy", "openpyxl", "pypinyin", "rjieba")
 
 
-def test_startup_does_not_import_large_optional_libraries(tmp_path):
-    starting = "import sys; from micro_projects.app import create_app; create_app(); print(*sys.modules)"
+def run_in_new_process(home, *arguments):
     environment = {
         name: value for name, value in os.environ.items() if not name.startswith("MICRO_PROJECTS_")
     }
-    environment["MICRO_PROJECTS_HOME"] = str(tmp_path)
-    result = subprocess.run(
-        [sys.executable, "-c", starting],
+    environment |= {"MICRO_PROJECTS_HOME": str(home), "PYTHONPATH": str(ROOT)}
+    return subprocess.run(
+        [sys.executable, "-P", *arguments],
         cwd=ROOT,
         env=environment,
         capture_output=True,
         check=True,
         text=True,
-    )
-    assert {"flask", "alembic", "typst", *LARGE} & set(result.stdout.split()) == {"flask"}
+    ).stdout
+
+
+def test_startup_does_not_import_large_optional_libraries(tmp_path):
+    starting = "import sys; from micro_projects.app import create_app; create_app(); print(*sys.modules)"
+    modules = set(run_in_new_process(tmp_path, "-c", starting).split())
+    assert {"flask", "alembic", "typst", *LARGE} & modules == {"flask"}
+
+
+def test_a_lazily_imported_module_registers_nothing_and_ignores_the_request(tmp_path):
+    assert run_in_new_process(tmp_path, "tests/support/late_imports.py") == ""
 
 
 CHECKING = """

@@ -27,10 +27,10 @@ from micro_projects.disclosure.log import models
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.notice_kinds import KINDS
 from micro_projects.disclosure.notices import current_text, display, page_queries
-from micro_projects.disclosure.objections import actions
 from micro_projects.disclosure.objections.views import offer_subjects, read_objection
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
+lazy from micro_projects.disclosure.objections import actions
 
 
 class Notice(Schema):

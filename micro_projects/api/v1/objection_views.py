@@ -24,13 +24,14 @@ from micro_projects.api.validation import as_submission, require_valid
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.disclosure import forms
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import actions, holds, models, rules
+from micro_projects.disclosure.objections import holds, models, rules
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.answers import list_answers
 from micro_projects.disclosure.objections.views import PROCEDURE
 from micro_projects.proposals.proposal.display import translate_sentence
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
+lazy from micro_projects.disclosure.objections import actions
 
 _PRIVATE = describe_optional("Only for the objector, with the records scope.")
 

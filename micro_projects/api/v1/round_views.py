@@ -13,7 +13,6 @@ from micro_projects.api.v1.paging import BatchQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, PageUrl, PhotoUrl, Reference, describe
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.ballots import queries as ballot_queries
-from micro_projects.voting.reconciliation.queries import could_change
 from micro_projects.voting.results import notice_queries
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import ballot_rules, pages, rules
@@ -22,6 +21,7 @@ from micro_projects.voting.samples.check_queries import forces_repeat
 from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
+lazy from micro_projects.voting.reconciliation.queries import could_change
 
 
 class RoundQuery(BatchQuery):

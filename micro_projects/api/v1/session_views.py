@@ -10,11 +10,11 @@ from micro_projects.api.blueprint import v1
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import CommunityQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, Notes, PageUrl, StateLabel, describe
-from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.sessions import queries as session_queries
 from micro_projects.deliberation.council.sessions import rules, stored_messages
 from micro_projects.deliberation.council.sessions.quotations import correct_quotations
 from micro_projects.web.access import allow
+lazy from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 
 
 class Session(Schema):

@@ -16,11 +16,12 @@ from pathlib import Path
 from typing import IO, Any
 from zipfile import BadZipFile, ZipFile
 
-from micro_projects.community.files import decoder_sandbox, exif, rules, storage
+from micro_projects.community.files import exif, rules, storage
 from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.web.preview import PreviewRequired
 from micro_projects.web.transactions import may_be_written
+lazy from micro_projects.community.files import decoder_sandbox
 
 _TIFF_BINDER = Path(__file__).with_name("tiff_binder.py")
 

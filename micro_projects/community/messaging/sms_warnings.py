@@ -8,10 +8,11 @@ from typing import NamedTuple
 
 from sqlalchemy import func, select
 
-from micro_projects.community.messaging import health, queries, rules
+from micro_projects.community.messaging import queries, rules
 from micro_projects.community.messaging.models import Dispatch
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+lazy from micro_projects.community.messaging import health
 
 LOOK_BACK = timedelta(days=3)
 """Long enough to outlast a weekend."""

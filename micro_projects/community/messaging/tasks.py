@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.messaging import health, notice_slip_queries, sms_warnings, undelivered
+from micro_projects.community.messaging import notice_slip_queries, sms_warnings, undelivered
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.kernel.tasks import TaskItem
+lazy from micro_projects.community.messaging import health
 
 PRINT = N_("%(place)s：%(number)s 位居民无法接收通知，请打印通知条并送达")
 UNDELIVERED = N_("%(place)s：部分居民的个人通知未送达，请打印并发放通知条")

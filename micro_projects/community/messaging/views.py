@@ -10,15 +10,7 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.inbox.rules import WEIGHTS
-from micro_projects.community.messaging import (
-    actions,
-    admin_actions,
-    health,
-    queries,
-    rules,
-    sms_warnings,
-    template_rules,
-)
+from micro_projects.community.messaging import actions, queries, rules, sms_warnings
 from micro_projects.community.messaging.blueprint import bp
 from micro_projects.community.messaging.forms import PreferencesForm
 from micro_projects.community.places import queries as place_queries
@@ -31,6 +23,7 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
+lazy from micro_projects.community.messaging import admin_actions, health, template_rules
 
 LOOK_BACK = timedelta(days=30)
 MOST = 100

@@ -19,7 +19,6 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.data_retention.actions import close_account_for, require_closable
 from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
 from micro_projects.community.people.identity import Newcomer, match_people, person_for
-from micro_projects.community.people.invitations import actions as invitation_actions
 from micro_projects.community.people.matching import may_be_one_name
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
@@ -39,6 +38,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.community.people.invitations import actions as invitation_actions
 
 LEAST_DIGITS = 5
 """Minimum digits of an ID number, so that a mistyped login does not create a new person."""

@@ -14,7 +14,6 @@ from sqlalchemy.orm import Session
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.places import calendar_rules, name_matching
-from micro_projects.community.places.calendar_file import CurrentCalendar, Day
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.community.places.name_matching import Key
@@ -25,6 +24,7 @@ from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.kernel.text import disambiguate_names
 from micro_projects.web import sole_community
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.community.places.calendar_file import CurrentCalendar, Day
 
 NO_PLACE = Refusal("no_place", N_("该辖区不存在。"), N_("请从首页选择您的社区。"), 404)
 

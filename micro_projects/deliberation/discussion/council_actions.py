@@ -14,7 +14,6 @@ from micro_projects.deliberation.discussion.comments import queries as comment_q
 from micro_projects.deliberation.discussion.hookspecs import Motion
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
-from micro_projects.deliberation.discussion.opinions.actions import facts as opinion_facts
 from micro_projects.deliberation.discussion.opinions.queries import CurrentOpinions
 from micro_projects.disclosure.corrections.queries import list_published
 from micro_projects.disclosure.facts import redactable_parts
@@ -35,6 +34,7 @@ from micro_projects.proposals.proposal.notice_facts import build_title_facts, li
 from micro_projects.proposals.proposal.redacted_text import withheld_words
 from micro_projects.proposals.proposal.transitions import transition_proposal
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.deliberation.discussion.opinions.actions import facts as opinion_facts
 
 D2_TEXT = N_(
     "商议公开：%(year)d年度有%(count)d件提案经议事会同意交付表决，文本、价格、意见和表决结果附后。"

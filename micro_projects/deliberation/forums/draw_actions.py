@@ -13,8 +13,7 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.inbox import offline_residents
 from micro_projects.community.people.roll import change_detection
 from micro_projects.db import bulk
-from micro_projects.deliberation.forums import actions, draw_rules, notifications, queries, refusals, rules
-from micro_projects.deliberation.forums.draw_rules import Cell, Quota
+from micro_projects.deliberation.forums import actions, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
 from micro_projects.disclosure.log import random_draws
 from micro_projects.disclosure.log.draw_completion import Members
@@ -25,6 +24,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.deliberation.forums import draw_rules
+lazy from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 
 PURPOSE = "participants"
 POPULATION = N_("协商会%(forum)s将在名册居民%(people)d人中抽取%(places)d人：签号、分格和每格名额已公布。")

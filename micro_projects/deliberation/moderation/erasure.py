@@ -7,10 +7,10 @@ from sqlalchemy import String, cast, select, tuple_, update
 from micro_projects.community.people.data_retention.rules import ERASED
 from micro_projects.db import user_text
 from micro_projects.deliberation.moderation.models import ModerationReview
-from micro_projects.disclosure.masks.erasure import erase_originals
 from micro_projects.disclosure.masks.models import Mask
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
+lazy from micro_projects.disclosure.masks.erasure import erase_originals
 
 
 def erase_writing(person_id: int) -> None:

@@ -18,7 +18,6 @@ from micro_projects.db.post_source import POST_SOURCES
 from micro_projects.deliberation.moderation import (
     holding,
     post_queries,
-    public_queries,
     review_actions,
     review_queries,
     rules,
@@ -50,6 +49,7 @@ from micro_projects.web.form_handling import TransactionFactory, handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.deliberation.moderation import public_queries
 
 _GUEST_REPORTER = "guest_reporter"
 

@@ -12,9 +12,9 @@ from markupsafe import Markup
 from micro_projects.deliberation.discussion import rules as discussion_rules
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
-from micro_projects.deliberation.viewpoints.groups.group_statistics import FEWEST
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal.models import Proposal
+lazy from micro_projects.deliberation.viewpoints.groups.group_statistics import FEWEST
 
 _STATES_WITHOUT_CARD = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out", "approved")
 """Proposal states without a card: before discussion, and once it has become a project."""

@@ -14,7 +14,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.deliberation.viewpoints.groups.results import Result, read
 from micro_projects.deliberation.viewpoints.models import (
     Conversation,
     OpinionResult,
@@ -26,6 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.endings import ENDED_STATES
 from micro_projects.proposals.proposal.models import Proposal
+lazy from micro_projects.deliberation.viewpoints.groups.results import Result, read
 
 
 def _build_code_filter(code: str) -> ColumnElement[bool]:

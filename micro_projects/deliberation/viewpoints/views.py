@@ -14,8 +14,6 @@ from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import actions, queries, rules, sealed_answers
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import ConversationForm
-from micro_projects.deliberation.viewpoints.groups import group_statistics, results
-from micro_projects.deliberation.viewpoints.groups.diagram import NAMES, picture
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -27,6 +25,8 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_create
+lazy from micro_projects.deliberation.viewpoints.groups import group_statistics, results
+lazy from micro_projects.deliberation.viewpoints.groups.diagram import NAMES, picture
 
 
 @bp.get("/c/<place>/conversations")

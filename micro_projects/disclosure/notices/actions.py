@@ -33,7 +33,6 @@ from micro_projects.disclosure.log.writer import current_log, disclose
 from micro_projects.disclosure.objections.queries import objectors
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_PERIOD
 from micro_projects.disclosure.printouts import queries as printout_queries
-from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -45,6 +44,7 @@ from micro_projects.web import slips
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 
 
 def post_notice(

@@ -29,7 +29,7 @@ from micro_projects.disclosure.facts.values import DATE, get_format
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.masks.rules import has_placeholder
-from micro_projects.disclosure.notices import correction_rules, current_text, page_queries, voiding
+from micro_projects.disclosure.notices import current_text, page_queries, voiding
 from micro_projects.disclosure.notices.actions import get_earliest_posting_day
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -41,6 +41,7 @@ from micro_projects.kernel.real_day import check_real_day
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message, format_message
+lazy from micro_projects.disclosure.notices import correction_rules
 
 MAX_TEXT = 5000
 MAX_FIELDS = 900

@@ -12,7 +12,7 @@ from micro_projects.disclosure.corrections import rules as correction_rules
 from micro_projects.disclosure.facts import layout as fact_layout
 from micro_projects.disclosure.facts.part_labels import part_name, part_sort_key
 from micro_projects.disclosure.log import entry_json, rules
-from micro_projects.disclosure.notices import correction_history, display, page_queries
+from micro_projects.disclosure.notices import display, page_queries
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions import rules as redaction_rules
 from micro_projects.disclosure.redactions import views as redaction_views
@@ -21,6 +21,7 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.downloads import save_as
+lazy from micro_projects.disclosure.notices import correction_history
 
 __all__ = ["redaction_views"]  # imported to register the redaction routes
 

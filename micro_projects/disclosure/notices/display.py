@@ -15,7 +15,6 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.labels import format_cycle
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.ruleset import display
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.boards.rules import compute_keep_until
 from micro_projects.disclosure.facts import layout as fact_layout
@@ -31,6 +30,7 @@ from micro_projects.kernel.payee_codes import is_reimbursement
 from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.i18n.locale import language, translate_signed
 from micro_projects.web.i18n.messages import format_message
+lazy from micro_projects.cycles.ruleset import display
 
 
 def sentence(entry: LogEntry) -> str:

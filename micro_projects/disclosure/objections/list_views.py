@@ -13,13 +13,7 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.forms import DecisionForm
 from micro_projects.disclosure.notices import display
-from micro_projects.disclosure.objections import (
-    conflict_queries,
-    decision_actions,
-    handler_assignment,
-    queries,
-    rules,
-)
+from micro_projects.disclosure.objections import conflict_queries, handler_assignment, queries, rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.views import outcomes
 from micro_projects.kernel.hostnames import readable
@@ -31,6 +25,7 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.disclosure.objections import decision_actions
 
 
 @bp.get("/c/<place>/objections")

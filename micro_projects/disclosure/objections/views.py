@@ -29,17 +29,9 @@ from micro_projects.disclosure.forms import (
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import display, page_queries
-from micro_projects.disclosure.objections import (
-    actions,
-    conflict_queries,
-    decision_actions,
-    filing_queries,
-    handler_assignment,
-    reading_codes,
-)
+from micro_projects.disclosure.objections import conflict_queries, handler_assignment, reading_codes
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
-from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.answers import list_answers
 from micro_projects.disclosure.objections.hold_messages import holds_nothing
 from micro_projects.disclosure.objections.models import Objection
@@ -55,6 +47,8 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import ask_first, publish
 from micro_projects.web.transactions import begin_create, begin_form_write, begin_write
+lazy from micro_projects.disclosure.objections import actions, decision_actions, filing_queries
+lazy from micro_projects.disclosure.objections.actions import ObjectionInput
 
 PROCEDURE = "procedure"
 ONLY_ONE = 3

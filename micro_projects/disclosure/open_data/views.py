@@ -6,14 +6,14 @@ from flask import Response, render_template, request
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.disclosure.open_data import archive_response, cache, pages, responses
 from micro_projects.disclosure.open_data.blueprint import bp
-from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.refusals import NO_FILE
-from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
+lazy from micro_projects.disclosure.open_data import archive_response, cache, pages, responses
+lazy from micro_projects.disclosure.open_data.licence import LICENCE
+lazy from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 
 FILES = (
     "open_data.file",

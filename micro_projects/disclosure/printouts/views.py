@@ -8,16 +8,16 @@ from flask.typing import ResponseReturnValue
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.notices import page_queries
-from micro_projects.disclosure.printouts import data as printout_data
 from micro_projects.disclosure.printouts import queries as printout_queries
 from micro_projects.disclosure.printouts import rules
-from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.documents import pdf
 from micro_projects.web.pdf.render import typeset
+lazy from micro_projects.disclosure.printouts import data as printout_data
+lazy from micro_projects.disclosure.printouts.pdf_generation import is_outdated, typeset_current
 
 
 @bp.get("/notices/<code>.pdf")

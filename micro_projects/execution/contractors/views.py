@@ -9,9 +9,7 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.contractors import actions, performance_records, queries, rules
-from micro_projects.execution.on_screen.procurement import pages as procurement_pages
-from micro_projects.execution.on_screen.purchases import seller_queries
+from micro_projects.execution.contractors import actions, queries, rules
 from micro_projects.execution.project import award_queries, page_queries
 from micro_projects.execution.project.forms import RegisterContractor
 from micro_projects.execution.project.machine import STATES, TONES
@@ -22,6 +20,9 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
+lazy from micro_projects.execution.contractors import performance_records
+lazy from micro_projects.execution.on_screen.procurement import pages as procurement_pages
+lazy from micro_projects.execution.on_screen.purchases import seller_queries
 
 
 @bp.route("/contractor", methods=["GET", "POST"])

@@ -10,7 +10,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.redactable_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice
-from micro_projects.execution.imported import actions, review_queries, rules
+from micro_projects.execution.imported import review_queries, rules
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.refusals import REASON_NEEDED
 from micro_projects.kernel.actor import Actor
@@ -18,6 +18,7 @@ from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.execution.imported import actions
 
 REVIEWED = N_(
     "台账项目%(code)s“%(title)s”（%(amount)s）没有在本系统提案和表决，经复核拟接续办理；公示生效以后才能入账、付款。"

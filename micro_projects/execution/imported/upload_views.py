@@ -12,11 +12,8 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.imported import actions, queries, rules
+from micro_projects.execution.imported import queries, rules
 from micro_projects.execution.imported.forms import UploadForm
-from micro_projects.execution.imported.ledger_parser import Ledger, read_ledger
-from micro_projects.execution.imported.planning import plan_import
-from micro_projects.execution.imported.table import LEDGER
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor
@@ -26,6 +23,10 @@ from micro_projects.web.import_choices import read_column_choices
 from micro_projects.web.import_feedback import build_preview, format_faults
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.import_questions import build_column_questions
+lazy from micro_projects.execution.imported import actions
+lazy from micro_projects.execution.imported.ledger_parser import Ledger, read_ledger
+lazy from micro_projects.execution.imported.planning import plan_import
+lazy from micro_projects.execution.imported.table import LEDGER
 
 PURPOSE = "project_ledger"
 MOST_SHOWN = 100

@@ -11,7 +11,7 @@ from micro_projects.community.people import second_person
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.imported import actions, opening_actions, queries, review_actions, rules
+from micro_projects.execution.imported import queries, review_actions, rules
 from micro_projects.execution.imported.forms import OpeningForm, ReviewForm, WithdrawForm
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.imported.review_queries import load_standing
@@ -22,6 +22,7 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
+lazy from micro_projects.execution.imported import actions, opening_actions
 
 bp.add_app_template_test(rules.is_imported_code, "imported_code")
 

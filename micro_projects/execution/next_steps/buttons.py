@@ -15,7 +15,6 @@ from micro_projects.execution import hookspecs
 from micro_projects.execution.on_screen.acceptance.rules import HEARD
 from micro_projects.execution.on_screen.contracts.models import Variation
 from micro_projects.execution.on_screen.contracts.variation_actions import VARIABLE
-from micro_projects.execution.on_screen.payments import advance_actions
 from micro_projects.execution.on_screen.procurement import queries as procurement_queries
 from micro_projects.execution.project import parties, queries
 from micro_projects.execution.project.announce_actions import can_purchase
@@ -27,6 +26,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.execution.on_screen.payments import advance_actions
 
 
 class Option(NamedTuple):

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from micro_projects.execution.next_steps.people import PeopleFinder
 from micro_projects.execution.next_steps.queries import OpenProject
-from micro_projects.execution.project.correctable import Description
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
+lazy from micro_projects.execution.project.correctable import Description
 
 label_task("project.describe", NC_("task", "补充项目说明"), Button.WRITE)
 

@@ -18,8 +18,6 @@ from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.contractors.queries import select_suspended
 from micro_projects.execution.contractors.rules import PAYEE_KINDS
 from micro_projects.execution.contractors.tie_rules import Overseer, ties
-from micro_projects.execution.money.invoices.queries import load_paying_bodies
-from micro_projects.execution.money.invoices.rules import PayingBody, check_buyer
 from micro_projects.execution.next_steps.queries import (
     OpenProject,
     load_buyers,
@@ -35,6 +33,8 @@ from micro_projects.execution.project.step_rules import STEPS, find_barred
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link, NextStep, Remedy
 from micro_projects.kernel.refusal import N_
+lazy from micro_projects.execution.money.invoices.queries import load_paying_bodies
+lazy from micro_projects.execution.money.invoices.rules import PayingBody, check_buyer
 
 NO_SUPERVISOR = N_("须先确定居民监督员。")
 SUPERVISOR_AWAY = N_("监督员目前无法办理，办理期限届满后将由他人接替。")

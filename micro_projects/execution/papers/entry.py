@@ -22,7 +22,7 @@ from micro_projects.disclosure.redactions.redacted_columns import or_blank
 from micro_projects.execution.facts import rules
 from micro_projects.execution.facts.names import is_same_name
 from micro_projects.execution.facts.queries import load_project_facts
-from micro_projects.execution.papers import actions, deals, pile_queries, queries, refusals, signers
+from micro_projects.execution.papers import actions, deals, queries, refusals, signers
 from micro_projects.execution.papers.forms import MOST_LINES, PaperForm, read_values
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.papers.page_forms import EntryForm
@@ -36,6 +36,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import context
 from micro_projects.web.forms import iter_errors
 from micro_projects.web.optimistic_lock import CHANGED
+lazy from micro_projects.execution.papers import pile_queries
 
 MOST_PAPERS = 40
 _MOST_SECTIONS = MOST_PAPERS + len(rules.KINDS)

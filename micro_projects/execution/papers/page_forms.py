@@ -19,8 +19,8 @@ from micro_projects.execution.money.invoices.forms import fill_empty_fields
 from micro_projects.execution.papers.fields import Part
 from micro_projects.execution.papers.forms import PaperForm
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.outcome_actions import Answer
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers
+lazy from micro_projects.execution.papers.outcome_actions import Answer
 
 
 class ReasonForm(Form):

@@ -18,12 +18,12 @@ from micro_projects.execution.money.invoices.forms import InvoiceField
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import PaperForm, read_values
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.pile_upload_actions import Choice
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import clean_line
 from micro_projects.web.errors import BAD_REQUEST
 from micro_projects.web.forms import Form, iter_errors
+lazy from micro_projects.execution.papers.pile_upload_actions import Choice
 
 _MOST_DRAFTS = 20
 """Shown at once. The others follow as these are entered."""

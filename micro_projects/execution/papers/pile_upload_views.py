@@ -7,13 +7,13 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files.rules import MAX_PHOTO_BYTES
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.papers import pile_progress, pile_upload_actions
 from micro_projects.execution.papers.pile_forms import read_choices
-from micro_projects.execution.papers.pile_intake import Intake
 from micro_projects.execution.papers.pile_views import get_community
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.papers import pile_progress, pile_upload_actions
+lazy from micro_projects.execution.papers.pile_intake import Intake
 
 
 @bp.post("/c/<place>/scans/begin")

@@ -15,21 +15,10 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.facts import rules
-from micro_projects.execution.papers import (
-    actions,
-    pile_actions,
-    pile_intake,
-    pile_progress,
-    pile_queries,
-    pile_upload_actions,
-    queries,
-    review,
-    sheets,
-)
+from micro_projects.execution.papers import actions, queries, review, sheets
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.pile_forms import SortForm, UploadForm, name_paper
-from micro_projects.execution.papers.pile_queries import HAS_PAGES, IS_DRAFT, IS_LOOSE, IS_PRINTED, PilePage
 from micro_projects.execution.papers.sheet_models import ScannedPage
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
@@ -42,6 +31,20 @@ from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.papers import (
+    pile_actions,
+    pile_intake,
+    pile_progress,
+    pile_queries,
+    pile_upload_actions,
+)
+lazy from micro_projects.execution.papers.pile_queries import (
+    HAS_PAGES,
+    IS_DRAFT,
+    IS_LOOSE,
+    IS_PRINTED,
+    PilePage,
+)
 
 _NO_PAGE = Refusal("no_page_chosen", N_("尚未勾选任何一页。"), N_("请勾选属于同一份单据的各页。"), 422)
 _NO_TARGET = Refusal(

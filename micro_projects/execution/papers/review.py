@@ -13,11 +13,12 @@ from micro_projects.execution.facts.balances import Balance
 from micro_projects.execution.facts.names import may_be_same_name
 from micro_projects.execution.facts.outcomes import Outcome
 from micro_projects.execution.money.funds.pledges.queries import sum_available
-from micro_projects.execution.papers import facts, matching, queries, repeats
+from micro_projects.execution.papers import facts, queries
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.page_forms import QuestionForm
 from micro_projects.execution.project.models import Project
 from micro_projects.web import formatting
+lazy from micro_projects.execution.papers import matching, repeats
 
 _NEAR = timedelta(days=7)
 

@@ -6,16 +6,17 @@ from hashlib import sha256
 from io import BytesIO
 from typing import IO
 
-from micro_projects.community.files import pages, rules, uploads
+from micro_projects.community.files import rules, uploads
 from micro_projects.community.files.models import DOCUMENT
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.disclosure.redactions.queries import load_withheld_hashes
 from micro_projects.execution.money.invoices.contents import InvoiceContents
-from micro_projects.execution.money.invoices.page_parser import parse_qr_code
-from micro_projects.execution.money.invoices.parser import require_one_invoice
 from micro_projects.execution.money.invoices.uploads import prepare_invoice
 from micro_projects.execution.papers.sheet_models import CODE_PATTERN
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+lazy from micro_projects.community.files import pages
+lazy from micro_projects.execution.money.invoices.page_parser import parse_qr_code
+lazy from micro_projects.execution.money.invoices.parser import require_one_invoice
 
 _WITHHELD = Refusal(
     "scan_withheld",

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files import queries as file_queries
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.facts import rules
-from micro_projects.execution.papers import actions, confirm_actions, outcome_actions, queries, refusals
+from micro_projects.execution.papers import actions, queries, refusals
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.models import Paper
 from micro_projects.execution.papers.page import PapersPage, build_token, join_tokens
@@ -30,6 +30,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message, translate_
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED, require_unchanged
 from micro_projects.web.preview import ask_first, publish
+lazy from micro_projects.execution.papers import confirm_actions, outcome_actions
 
 
 @bp.route("/projects/<code>/papers", methods=["GET", "POST"])

@@ -10,8 +10,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.facts.rules import KINDS
 from micro_projects.execution.money.funds.real_days import to_day
-from micro_projects.execution.papers.printing import cover
-from micro_projects.execution.papers.printing.downloads import send_form
 from micro_projects.execution.papers.printing.rules import TEMPLATES
 from micro_projects.execution.payables import actions, queries, rules
 from micro_projects.execution.payables.forms import ClaimsForm, parse_id
@@ -24,6 +22,8 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.optimistic_lock import CHANGED
+lazy from micro_projects.execution.papers.printing import cover
+lazy from micro_projects.execution.papers.printing.downloads import send_form
 
 _NONE_TICKED = Refusal("no_claim_chosen", N_("尚未勾选付款申请。"), N_("请先勾选要一起办理的几份。"), 422)
 

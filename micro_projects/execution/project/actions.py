@@ -13,10 +13,9 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.ruleset.definition import Ruleset
 from micro_projects.disclosure.corrections.notes import read_location
 from micro_projects.execution import hookspecs as execution_hookspecs
-from micro_projects.execution.money.funds import project_actions
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.services_and_goods import rules as goods_rules
-from micro_projects.execution.project import queries, size_rules, step_days, task_actions
+from micro_projects.execution.project import queries, size_rules, task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -31,6 +30,8 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.execution.money.funds import project_actions
+lazy from micro_projects.execution.project import step_days
 
 FUNDED = N_("项目%(code)s“%(title)s”立项，预留资金%(amount)s。")
 STARTED = N_("项目%(code)s“%(title)s”已开工。")

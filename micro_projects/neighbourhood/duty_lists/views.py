@@ -15,9 +15,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.notices import preview_page
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.duty_lists import actions, queries, rules, table
+from micro_projects.neighbourhood.duty_lists import queries, rules
 from micro_projects.neighbourhood.duty_lists.forms import ListFile, Rating
-from micro_projects.neighbourhood.duty_lists.table import TABLES, Entry
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.downloads import save_as
@@ -28,6 +27,8 @@ from micro_projects.web.import_feedback import ImportPreview, build_preview, for
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 from micro_projects.web.preview import SEEN, PreviewRequired, publish
+lazy from micro_projects.neighbourhood.duty_lists import actions, table
+lazy from micro_projects.neighbourhood.duty_lists.table import TABLES, Entry
 
 MOST_FAULTS = 100
 KIND = "<any(duties, services):kind>"

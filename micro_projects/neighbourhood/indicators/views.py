@@ -13,13 +13,13 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.indicators import queries
-from micro_projects.neighbourhood.indicators.queries import TurnoutRow, YearFigures
-from micro_projects.neighbourhood.indicators.rules import INDICATORS, NO_YEAR, combine_figures
 from micro_projects.tables.writing import Cell, as_csv
 from micro_projects.web.access import allow
 from micro_projects.web.downloads import save_as
 from micro_projects.web.i18n.locale import translate_for_export
+lazy from micro_projects.neighbourhood.indicators import queries
+lazy from micro_projects.neighbourhood.indicators.queries import TurnoutRow, YearFigures
+lazy from micro_projects.neighbourhood.indicators.rules import INDICATORS, NO_YEAR, combine_figures
 
 COMPARED = (
     "turnout",

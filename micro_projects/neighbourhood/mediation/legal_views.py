@@ -13,13 +13,14 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.mediation import forms, legal_actions, queries, sealing
+from micro_projects.neighbourhood.mediation import forms, queries, sealing
 from micro_projects.neighbourhood.mediation.views import secret_page
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_create
+lazy from micro_projects.neighbourhood.mediation import legal_actions
 
 
 @bp.get("/c/<place>/legal/new")

@@ -20,7 +20,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.confirmation import require_confirmation
-from micro_projects.neighbourhood.mediation import actions, forms, negotiation_actions, queries, rules
+from micro_projects.neighbourhood.mediation import forms, queries, rules
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.web import paging
 from micro_projects.web.access import allow
@@ -30,6 +30,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.transactions import begin_create
+lazy from micro_projects.neighbourhood.mediation import actions, negotiation_actions
 
 _CASE_ENDS = N_("本次调解将就此结束，无法恢复；如仍需调解，须重新申请。")
 _ANSWER_FINAL = N_("回答提交后无法修改。")

@@ -15,9 +15,9 @@ from micro_projects.neighbourhood.service_requests.dispatching import handles
 from micro_projects.neighbourhood.service_requests.forms import Answer
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.supervision.oversight.hookspecs import Task
-from micro_projects.supervision.oversight.phone.submissions import for_phone
 from micro_projects.supervision.oversight.phone.views import phone
 from micro_projects.web.optimistic_lock import record_version
+lazy from micro_projects.supervision.oversight.phone.submissions import for_phone
 
 MOST = 50
 

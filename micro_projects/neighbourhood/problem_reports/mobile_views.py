@@ -10,10 +10,10 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.problem_reports import mobile_pages
 from micro_projects.neighbourhood.service_requests import handler_actions, queries
 from micro_projects.neighbourhood.service_requests.forms import Answer
-from micro_projects.supervision.oversight.phone.submissions import Ids, handle_submission
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.optimistic_lock import require_unchanged
+lazy from micro_projects.supervision.oversight.phone.submissions import Ids, handle_submission
 
 
 @bp.get("/supervise/matters/<code>")

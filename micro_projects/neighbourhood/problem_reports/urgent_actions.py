@@ -13,8 +13,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.execution.project import actions as project_actions
-from micro_projects.execution.project import hook_queries, overdue_actions
-from micro_projects.execution.project.urgent.early_repair import explain_repair
+from micro_projects.execution.project import hook_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -34,12 +33,14 @@ from micro_projects.neighbourhood.service_requests.dispatching import add_histor
 from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.proposals.proposal import queries as proposal_queries
-from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import FIELDS_MISSING
 from micro_projects.proposals.proposal.text_fields import LONGEST_TITLE, Text
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.execution.project import overdue_actions
+lazy from micro_projects.execution.project.urgent.early_repair import explain_repair
+lazy from micro_projects.proposals.proposal import urgent_actions
 
 DECLINED = "不按应急办：%s"  # zh only
 _MUST_WAIT = Refusal(

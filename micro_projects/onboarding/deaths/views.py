@@ -20,13 +20,13 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
 from micro_projects.onboarding.blueprint import bp
-from micro_projects.onboarding.deaths import actions, conditions
 from micro_projects.onboarding.deaths.forms import DeathForm
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
+lazy from micro_projects.onboarding.deaths import actions, conditions
 
 
 @bp.route("/people/<place>/deaths", methods=["GET", "POST"])

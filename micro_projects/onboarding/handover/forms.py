@@ -13,8 +13,8 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.onboarding.handover.rules import Election
 from micro_projects.onboarding.wizard.forms import check_council_size, parse_members
-from micro_projects.onboarding.wizard.rules import ALL_DUTIES, Member
 from micro_projects.web.forms import Form, ValidationError, at_most, required
+lazy from micro_projects.onboarding.wizard.rules import ALL_DUTIES, Member
 
 _NEXT_HOLDER = re.compile(r"、|[,，;；](?![^,，;；、]*\d)")
 """Separates two people. After a comma, anything with a digit is a phone or flat number."""

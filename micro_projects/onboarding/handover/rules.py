@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.onboarding.wizard.rules import ALL_DUTIES, Member, list_separate_duties
+lazy from micro_projects.onboarding.wizard.rules import ALL_DUTIES, Member, list_separate_duties
 
 RECORDERS = ("admin", "moderator", "worker", "committee")
 CONFIRMERS = ("affairs", "district")

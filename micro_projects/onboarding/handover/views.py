@@ -24,10 +24,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
 from micro_projects.onboarding.blueprint import bp
-from micro_projects.onboarding.handover import actions, queries, recording_actions, rules
+from micro_projects.onboarding.handover import actions, queries, rules
 from micro_projects.onboarding.handover.conditions import load_conditions
 from micro_projects.onboarding.handover.forms import ElectionForm, ReturnForm
-from micro_projects.onboarding.wizard.rules import ALL_DUTIES, suggest_term_end
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -35,6 +34,8 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
 from micro_projects.web.secret_flash import read_secret, store_secret
+lazy from micro_projects.onboarding.handover import recording_actions
+lazy from micro_projects.onboarding.wizard.rules import ALL_DUTIES, suggest_term_end
 
 
 @bp.route("/c/<place>/council/handover/new", methods=["GET", "POST"])

@@ -25,16 +25,16 @@ from wtforms.widgets import CheckboxInput, ListWidget
 from micro_projects.community.people.matching import bare
 from micro_projects.community.places.features import FEATURES
 from micro_projects.cycles.forms import DECIDERS
-from micro_projects.cycles.presets import PRESETS, build_ruleset
 from micro_projects.cycles.ruleset import validation
-from micro_projects.onboarding.wizard import rules
-from micro_projects.onboarding.wizard.rules import DUTIES, Member
 from micro_projects.tables import cell_types
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most, require_choice, required
 from micro_projects.web.import_feedback import CellValidator
+lazy from micro_projects.cycles.presets import PRESETS, build_ruleset
+lazy from micro_projects.onboarding.wizard import rules
+lazy from micro_projects.onboarding.wizard.rules import DUTIES, Member
 
 _AREA_NAME = re.compile(r"[^\W_][\w ·（）()\-#']{0,39}$")
 _PHONE = re.compile(r"(?<![\d－-])(?:[1１]\d\d[\s－-]?\d{4}[\s－-]?\d{4}|[0０]\d{2,3}[－-]?\d{7,8})(?!\d)")

@@ -18,12 +18,10 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.features import FEATURES
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.forms import DECIDERS
-from micro_projects.cycles.presets import PRESETS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.onboarding import queries, setup_code
 from micro_projects.onboarding.blueprint import bp
 from micro_projects.onboarding.rules import ALREADY, NOT_OPEN
-from micro_projects.onboarding.wizard import actions, rules
 from micro_projects.onboarding.wizard.forms import AccountStep, CommunityStep, PeopleStep, SettingsForm
 from micro_projects.web import sole_community
 from micro_projects.web.access import allow, may, permit
@@ -34,6 +32,8 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.cycles.presets import PRESETS
+lazy from micro_projects.onboarding.wizard import actions, rules
 
 
 @bp.before_app_request

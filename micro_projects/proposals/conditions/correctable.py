@@ -14,13 +14,14 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.conditions import actions, queries, risk_actions, rules
+from micro_projects.proposals.conditions import queries, rules
 from micro_projects.proposals.conditions.models import RiskAssessment, WrittenPromise
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.notice_facts import list_corrected_rows
 from micro_projects.proposals.proposal.real_days import check_earlier_day
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.proposals.conditions import actions, risk_actions
 
 _HEARING_AT_STAKE = Refusal(
     "risk_level_fixed",

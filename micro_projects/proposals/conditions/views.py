@@ -16,11 +16,8 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
-from micro_projects.proposals.conditions import actions, risk_actions
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.conditions.actions import Promise
-from micro_projects.proposals.conditions.activities import is_activity
 from micro_projects.proposals.conditions.forms import (
     PROMISES,
     ActivityRiskForm,
@@ -50,6 +47,9 @@ from micro_projects.web.optimistic_lock import (
     require_unchanged,
 )
 from micro_projects.web.preview import publish
+lazy from micro_projects.proposals.conditions import actions, risk_actions
+lazy from micro_projects.proposals.conditions.actions import Promise
+lazy from micro_projects.proposals.conditions.activities import is_activity
 
 SHOWN = {
     "condition_names": condition_rules.CONDITIONS,

@@ -28,17 +28,9 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import due_queries
 from micro_projects.proposals import hookspecs as proposal_hookspecs
-from micro_projects.proposals.conditions.reminders import ask_for_consent
 from micro_projects.proposals.prior_review import queries as prior_review_queries
 from micro_projects.proposals.prior_review.rules import RESULTS
-from micro_projects.proposals.proposal import (
-    authorship,
-    notifications,
-    page_queries,
-    queries,
-    rules,
-    urgent_actions,
-)
+from micro_projects.proposals.proposal import authorship, notifications, page_queries, queries, rules
 from micro_projects.proposals.proposal.grounds import list_local_grounds
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
@@ -52,6 +44,8 @@ from micro_projects.proposals.proposal.redacted_text import OWN_WORDS, withheld_
 from micro_projects.proposals.proposal.transitions import transition_each, transition_proposal
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.proposals.conditions.reminders import ask_for_consent
+lazy from micro_projects.proposals.proposal import urgent_actions
 
 D1_TEXT = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"

@@ -18,22 +18,22 @@ from micro_projects.disclosure.departures.queries import Departure
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.facts.outcome_queries import list_published
 from micro_projects.execution.facts.outcomes import Outcome
-from micro_projects.execution.on_screen.held_steps import select_first_times
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.proposals.prior_review.models import PriorReview
 from micro_projects.proposals.proposal.models import Decision, Proposal, Screening
 from micro_projects.reports.compliance import rules
-from micro_projects.reports.compliance.departure_queries import group_by_project, load_departures
-from micro_projects.reports.compliance.log_queries import verify_entries
-from micro_projects.reports.compliance.notice_queries import Disclosures, NoticeFailure, load_notices
 from micro_projects.reports.compliance.rules import Cell, Check, Discussion
-from micro_projects.reports.queries import list_imported
 from micro_projects.reports.scope import Scope
-from micro_projects.supervision.audits.queue.lapse_queries import IS_ACCEPTED, REQUIRED_IN_STATES
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.execution.on_screen.held_steps import select_first_times
+lazy from micro_projects.reports.compliance.departure_queries import group_by_project, load_departures
+lazy from micro_projects.reports.compliance.log_queries import verify_entries
+lazy from micro_projects.reports.compliance.notice_queries import Disclosures, NoticeFailure, load_notices
+lazy from micro_projects.reports.queries import list_imported
+lazy from micro_projects.supervision.audits.queue.lapse_queries import IS_ACCEPTED, REQUIRED_IN_STATES
 
 NOTICES = ("D1", "D2", "D3", "E8")
 

@@ -23,13 +23,6 @@ from micro_projects.kernel import memory_budget
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.compliance.queries import ComplianceRow, load_report
-from micro_projects.reports.dossier import queries, rules
-from micro_projects.reports.dossier.archive import write_archive
-from micro_projects.reports.dossier.binding import open_pdf, require_space
-from micro_projects.reports.dossier.cache import make_work_directory
-from micro_projects.reports.dossier.contents import list_items, load_folder
-from micro_projects.reports.dossier.gaps import list_gaps
-from micro_projects.reports.dossier.records import load_records
 from micro_projects.reports.rules import NO_REPORT, group_rows
 from micro_projects.reports.scope import load_scope
 from micro_projects.supervision.audits.flags.unmask_actions import unmask_file
@@ -43,6 +36,13 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.transactions import begin_write
 from micro_projects.web.zip_stream import StreamingZip
+lazy from micro_projects.reports.dossier import queries, rules
+lazy from micro_projects.reports.dossier.archive import write_archive
+lazy from micro_projects.reports.dossier.binding import open_pdf, require_space
+lazy from micro_projects.reports.dossier.cache import make_work_directory
+lazy from micro_projects.reports.dossier.contents import list_items, load_folder
+lazy from micro_projects.reports.dossier.gaps import list_gaps
+lazy from micro_projects.reports.dossier.records import load_records
 
 _PRIVATE = "private, no-store"
 _CHUNK_BYTES = 1024**2

@@ -21,9 +21,6 @@ from wtforms import (
 )
 from wtforms.validators import NumberRange, Optional, ValidationError
 
-from micro_projects.reports.office_tables import texts
-from micro_projects.reports.office_tables.figures import parse_number
-from micro_projects.reports.office_tables.grid import LONGEST_TEXT, Grid
 from micro_projects.reports.office_tables.layout import SUMMARIES, Layout, find_columns
 from micro_projects.reports.office_tables.meanings import (
     LISTINGS,
@@ -33,13 +30,16 @@ from micro_projects.reports.office_tables.meanings import (
     find_unit,
     list_meanings,
 )
-from micro_projects.reports.office_tables.opening import MOST_ROWS
-from micro_projects.reports.office_tables.queries import CellKey
-from micro_projects.reports.office_tables.setup import Column, Setup
-from micro_projects.reports.office_tables.stacking import MOST_ROWS_BELOW
-from micro_projects.reports.office_tables.surroundings import Surroundings
-from micro_projects.reports.office_tables.survey import Survey, list_sheets
 from micro_projects.web.forms import Form, RowsField, at_most, required, to_half_width
+lazy from micro_projects.reports.office_tables import texts
+lazy from micro_projects.reports.office_tables.figures import parse_number
+lazy from micro_projects.reports.office_tables.grid import LONGEST_TEXT, Grid
+lazy from micro_projects.reports.office_tables.opening import MOST_ROWS
+lazy from micro_projects.reports.office_tables.queries import CellKey
+lazy from micro_projects.reports.office_tables.setup import Column, Setup
+lazy from micro_projects.reports.office_tables.stacking import MOST_ROWS_BELOW
+lazy from micro_projects.reports.office_tables.surroundings import Surroundings
+lazy from micro_projects.reports.office_tables.survey import Survey, list_sheets
 
 EDGES = ("heading_first", "heading_last", "body_first", "body_last")
 _MOST_ROWS_ABOVE = 40

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.reports.office_tables.grid import Grid
 from micro_projects.reports.office_tables.meanings import is_known_heading
-from micro_projects.reports.office_tables.opening import MOST_COLUMNS
+lazy from micro_projects.reports.office_tables.grid import Grid
+lazy from micro_projects.reports.office_tables.opening import MOST_COLUMNS
 
 SUMMARIES = {
     "total": N_("合计行"),

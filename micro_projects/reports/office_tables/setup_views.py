@@ -11,15 +11,11 @@ from micro_projects.community.people import pending_files
 from micro_projects.kernel import memory_budget
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.reports.blueprint import bp
-from micro_projects.reports.office_tables import actions, queries, refusals, texts
-from micro_projects.reports.office_tables.emptying import empty
+from micro_projects.reports.office_tables import refusals
 from micro_projects.reports.office_tables.forms import RowsForm, UploadForm, build_setup_form
 from micro_projects.reports.office_tables.layout import SUMMARIES
 from micro_projects.reports.office_tables.meanings import LISTINGS, VOCABULARIES
 from micro_projects.reports.office_tables.models import OfficeTable
-from micro_projects.reports.office_tables.opening import MEMORY, MOST_BYTES, open_workbook
-from micro_projects.reports.office_tables.setup import Setup
-from micro_projects.reports.office_tables.survey import Survey, find_list
 from micro_projects.reports.office_tables.views import TABLES, load_permitted_scope, render_tables
 from micro_projects.reports.scope import Scope
 from micro_projects.tables.choices import letter
@@ -29,6 +25,11 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import ask_first
+lazy from micro_projects.reports.office_tables import actions, queries, texts
+lazy from micro_projects.reports.office_tables.emptying import empty
+lazy from micro_projects.reports.office_tables.opening import MEMORY, MOST_BYTES, open_workbook
+lazy from micro_projects.reports.office_tables.setup import Setup
+lazy from micro_projects.reports.office_tables.survey import Survey, find_list
 
 
 @bp.post(TABLES)

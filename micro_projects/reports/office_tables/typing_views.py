@@ -11,10 +11,8 @@ from flask_babel import gettext as _
 from micro_projects.community.people import queries as people_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.blueprint import bp
-from micro_projects.reports.office_tables import actions, queries, texts
 from micro_projects.reports.office_tables.forms import build_typing_form, name_typed_field
 from micro_projects.reports.office_tables.meanings import TYPED
-from micro_projects.reports.office_tables.queries import Filing
 from micro_projects.reports.office_tables.views import (
     TABLES,
     describe_month,
@@ -27,6 +25,8 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import guard_edit, record_values
+lazy from micro_projects.reports.office_tables import actions, queries, texts
+lazy from micro_projects.reports.office_tables.queries import Filing
 
 _FIELDS_ON_PAGE = 120
 

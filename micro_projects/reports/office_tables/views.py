@@ -7,16 +7,16 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.export_views import send_export
-from micro_projects.reports.office_tables import queries
 from micro_projects.reports.office_tables.forms import UploadForm
-from micro_projects.reports.office_tables.period import Period, list_months
-from micro_projects.reports.office_tables.queries import Filing
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.reports.views import find_own_area, redirect_to_latest
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.reports.office_tables import queries
+lazy from micro_projects.reports.office_tables.period import Period, list_months
+lazy from micro_projects.reports.office_tables.queries import Filing
 
 TABLES = "/reports/<place>/<int:year>/tables"
 

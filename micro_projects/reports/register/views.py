@@ -12,15 +12,15 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.reports import rules
 from micro_projects.reports.blueprint import bp
 from micro_projects.reports.export_views import send_export
-from micro_projects.reports.register import export, queries
 from micro_projects.reports.scope import load_years
-from micro_projects.reports.spreadsheet import write_workbook
 from micro_projects.reports.views import PAGE_SIZE, find_own_area
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.formatting import get_place_name
+lazy from micro_projects.reports.register import export, queries
+lazy from micro_projects.reports.spreadsheet import write_workbook
 
 STATUSES = {
     "": N_("全部"),

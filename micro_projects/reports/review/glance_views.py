@@ -17,9 +17,9 @@ from micro_projects.reports.review.glance import Glance, is_large, load_glance
 from micro_projects.reports.scope import Scope, load_scope, load_years
 from micro_projects.supervision.audits import stored_results
 from micro_projects.supervision.audits.flags.lead_views import read_selection
-from micro_projects.supervision.audits.queue.leads import QueuedLead, load_last_leads
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
+lazy from micro_projects.supervision.audits.queue.leads import QueuedLead, load_last_leads
 
 
 @dataclass(frozen=True, slots=True)

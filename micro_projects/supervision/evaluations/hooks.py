@@ -16,9 +16,10 @@ from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
-from micro_projects.supervision.evaluations import actions, answer_box, rules
+from micro_projects.supervision.evaluations import answer_box, rules
 from micro_projects.supervision.evaluations.next_steps import list_steps
 from micro_projects.supervision.evaluations.queries import has_answered
+lazy from micro_projects.supervision.evaluations import actions
 
 
 def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:

@@ -27,7 +27,7 @@ from micro_projects.supervision.evaluations.models import (
 )
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.supervision.oversight.models import Supervisor
-from micro_projects.supervision.oversight.supervisors.supervision_actions import interested
+lazy from micro_projects.supervision.oversight.supervisors.supervision_actions import interested
 
 
 def newest(project_id: int) -> Evaluation | None:

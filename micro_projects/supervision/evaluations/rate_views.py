@@ -13,12 +13,12 @@ from flask_babel import gettext as _
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.kernel.payee_codes import get_official_code
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.tables.rows import escape_formula
 from micro_projects.web.access import allow
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.supervision.evaluations import rate_queries
 
 BY = {
     "kind": (N_("按类别"), N_("类别")),

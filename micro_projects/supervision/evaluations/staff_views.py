@@ -16,12 +16,11 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.parties import require_no_conflict_of_interest
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require, require_found
-from micro_projects.supervision.evaluations import answer_actions, answer_box, printing, queries, rules
+from micro_projects.supervision.evaluations import answer_actions, answer_box, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import CALL_AGAIN
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer, StaffAnswerForm
 from micro_projects.voting.ballots.pages import build_uncached_response
-from micro_projects.voting.codes.printing import build_pdf_response
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
@@ -29,6 +28,8 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.supervision.evaluations import printing
+lazy from micro_projects.voting.codes.printing import build_pdf_response
 
 _PAGE_SIZE = 100
 """Invitees are listed, and their questionnaires printed, so many at a time: they may be a whole roll."""

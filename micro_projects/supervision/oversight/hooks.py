@@ -33,7 +33,6 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import queries, rules, task_queries
-from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import paper_actions, review_queries, unrecovered_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings.correctable import list_finding_records
@@ -48,14 +47,15 @@ from micro_projects.supervision.oversight.outside.display import (
     describe_result,
     name_inspection,
 )
-from micro_projects.supervision.oversight.panel import actions as panel_actions
 from micro_projects.supervision.oversight.panel.rules import FINISHED
-from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.supervision.oversight.visits import photo_queries, update_queries
 from micro_projects.supervision.oversight.visits.correctable import list_update_records
 from micro_projects.voting import hookspecs as voting_hookspecs
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE, last_minute
+lazy from micro_projects.supervision.oversight.findings import actions as finding_actions
+lazy from micro_projects.supervision.oversight.panel import actions as panel_actions
+lazy from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 
 SHORT = 40
 """The maximum characters of a finding's text on a payment's page."""

@@ -8,13 +8,13 @@ from flask import Flask, Response, current_app, request
 from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.batch import Slug
-from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.blueprint import bp
-from micro_projects.verification.evidence.queries import LogHead, Scope
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import SlotHoldingStream
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.downloads import save_as
+lazy from micro_projects.verification.evidence import bundle, queries
+lazy from micro_projects.verification.evidence.queries import LogHead, Scope
 
 
 @bp.get("/evidence/<code>.zip")

@@ -11,16 +11,11 @@ from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots.forms import BallotForm
 from micro_projects.voting.ballots.pages import ChannelContext
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.booths import queries as booth_queries
-from micro_projects.voting.codes import rules as code_rules
-from micro_projects.voting.codes import ticket as code_ticket
-from micro_projects.voting.codes import validation as code_validation
 from micro_projects.voting.codes import views as code_views
 from micro_projects.voting.codes.forms import BoothCode
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.pages import build_private_response, set_no_referrer
 from micro_projects.voting.codes.queries import find_named_checkin
-from micro_projects.voting.codes.rules import VerifiedCode
 from micro_projects.voting.codes.views import CodeBallotContext
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.queries import VoterStatus
@@ -30,6 +25,11 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.optimistic_lock import is_unchanged, record_version
 from micro_projects.web.remembered_phone import mark_as_shared
 from micro_projects.web.secret_flash import clear_secret
+lazy from micro_projects.voting.booths import queries as booth_queries
+lazy from micro_projects.voting.codes import rules as code_rules
+lazy from micro_projects.voting.codes import ticket as code_ticket
+lazy from micro_projects.voting.codes import validation as code_validation
+lazy from micro_projects.voting.codes.rules import VerifiedCode
 
 FRAME = "voting/booths/booth_frame.html"
 

@@ -12,13 +12,8 @@ from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.booths import actions
-from micro_projects.voting.booths import queries as booth_queries
-from micro_projects.voting.booths.actions import CheckedIn
 from micro_projects.voting.codes import pages as code_pages
-from micro_projects.voting.codes import printing as code_printing
 from micro_projects.voting.codes import queries as code_queries
-from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.forms import FindVoter, OpenShift
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import Voter
@@ -35,6 +30,11 @@ from micro_projects.web.pdf.render import draw_qr_code
 from micro_projects.web.preview import publish
 from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.booths import actions
+lazy from micro_projects.voting.booths import queries as booth_queries
+lazy from micro_projects.voting.booths.actions import CheckedIn
+lazy from micro_projects.voting.codes import printing as code_printing
+lazy from micro_projects.voting.codes import rules as code_rules
 
 
 @bp.get("/rounds/<code>/booths")

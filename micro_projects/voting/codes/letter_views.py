@@ -10,12 +10,11 @@ from flask.typing import ResponseReturnValue
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.codes import actions, pages, printing, rules
+from micro_projects.voting.codes import pages
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes.forms import FindVoter, Letters
 from micro_projects.voting.codes.models import CodeRun
 from micro_projects.voting.codes.queries import Recipient, Voter
-from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
 from micro_projects.voting.rounds import enrolment, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.outage_extension import seems_closed
@@ -24,6 +23,8 @@ from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.codes import actions, printing, rules
+lazy from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
 
 
 @bp.get("/rounds/<code>/letters")

@@ -30,9 +30,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.tables.cell_types import compact
-from micro_projects.voting.codes import keys, rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
-from micro_projects.voting.codes.rules import CodeAccount
 from micro_projects.voting.rounds.households import (
     VOTES,
     channel_of,
@@ -41,6 +39,8 @@ from micro_projects.voting.rounds.households import (
     row_of,
 )
 from micro_projects.voting.rounds.models import Round, RoundVoter
+lazy from micro_projects.voting.codes import keys, rules
+lazy from micro_projects.voting.codes.rules import CodeAccount
 
 MOST_FOUND = 50
 """Maximum number of voters returned by a search."""

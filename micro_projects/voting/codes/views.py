@@ -16,12 +16,10 @@ from micro_projects.voting.ballots import receipt_store
 from micro_projects.voting.ballots.forms import BallotForm
 from micro_projects.voting.ballots.pages import ChannelContext
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.codes import actions, rules, ticket, validation
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes.forms import LetterCode
 from micro_projects.voting.codes.models import VotingCode
 from micro_projects.voting.codes.pages import build_private_response, set_no_referrer
-from micro_projects.voting.codes.rules import VerifiedCode
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import VoterStatus
@@ -32,6 +30,8 @@ from micro_projects.web.logout_marker import end_turn
 from micro_projects.web.optimistic_lock import is_unchanged, record_version
 from micro_projects.web.secret_flash import clear_secret
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.codes import actions, rules, ticket, validation
+lazy from micro_projects.voting.codes.rules import VerifiedCode
 
 PATH = "/vote"
 

@@ -8,10 +8,7 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.people import pending_files
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.double_entry import actions, table, upload
-from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.forms import ConfirmForm, UploadForm
-from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.paper.rules import BY_KEY, INVALID
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import import_choices, import_feedback, import_questions
@@ -21,6 +18,9 @@ from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.double_entry import actions, table, upload
+lazy from micro_projects.voting.paper import queries as paper_queries
+lazy from micro_projects.voting.paper.pages import page, round_for
 
 MOST_FAULTS = 500
 """Maximum number of row errors shown."""

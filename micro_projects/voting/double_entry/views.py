@@ -10,16 +10,10 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.double_entry import actions
 from micro_projects.voting.double_entry import queries as double_entry_queries
-from micro_projects.voting.paper import marks as paper_marks
-from micro_projects.voting.paper import numbers as paper_numbers
-from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.forms import EntryForm, FinishForm, SettleForm
-from micro_projects.voting.paper.marks import Marks
 from micro_projects.voting.paper.models import PaperEntry, PaperSettlement
-from micro_projects.voting.paper.pages import format_marks, has_permission, page, round_for
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
@@ -28,6 +22,12 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.double_entry import actions
+lazy from micro_projects.voting.paper import marks as paper_marks
+lazy from micro_projects.voting.paper import numbers as paper_numbers
+lazy from micro_projects.voting.paper import queries as paper_queries
+lazy from micro_projects.voting.paper.marks import Marks
+lazy from micro_projects.voting.paper.pages import format_marks, has_permission, page, round_for
 
 UNDO = "-"
 """Typed in place of a serial to undo the latest entry."""

@@ -11,13 +11,13 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.exclusive_groups import actions, queries
 from micro_projects.voting.exclusive_groups.forms import GroupForm
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.exclusive_groups import actions, queries
 
 
 @bp.get("/c/<place>/<cycle:year>/groups")

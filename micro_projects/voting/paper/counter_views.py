@@ -10,9 +10,8 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.paper import actions, numbers, rules, sheet_queries
+from micro_projects.voting.paper import rules
 from micro_projects.voting.paper.forms import FindForm, HandInForm
-from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.outage_extension import seems_closed
 from micro_projects.web.access import allow
@@ -20,6 +19,8 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.paper import actions, numbers, sheet_queries
+lazy from micro_projects.voting.paper.pages import page, round_for
 
 
 @bp.get("/rounds/<code>/paper/hand-in")

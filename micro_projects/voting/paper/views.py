@@ -10,12 +10,10 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.codes import printing as code_printing
 from micro_projects.voting.double_entry.queries import is_entered_twice
-from micro_projects.voting.paper import actions, numbers, printing, queries, rules, run_actions, sheet_queries
+from micro_projects.voting.paper import rules
 from micro_projects.voting.paper.forms import OrderForm, ReturnSheetsForm, SpoiledForm, StackForm
 from micro_projects.voting.paper.models import PaperRun
-from micro_projects.voting.paper.pages import has_permission, page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -23,6 +21,9 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import ask_first, publish
 from micro_projects.web.transactions import begin_form_write, begin_write
+lazy from micro_projects.voting.codes import printing as code_printing
+lazy from micro_projects.voting.paper import actions, numbers, printing, queries, run_actions, sheet_queries
+lazy from micro_projects.voting.paper.pages import has_permission, page, round_for
 
 
 @bp.get("/rounds/<code>/paper")

@@ -10,8 +10,8 @@ from micro_projects.community.next_steps.scope import Scope, get_roles
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
-from micro_projects.voting.reconciliation import queries
 from micro_projects.voting.step_queries import load_rounds
+lazy from micro_projects.voting.reconciliation import queries
 
 label_task("round.explain", NC_("task", "说明票数差异"), Button.WRITE, detail="")
 

@@ -10,10 +10,6 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.decryption import recounting
-from micro_projects.voting.reconciliation import actions
-from micro_projects.voting.reconciliation import pages as reconciliation_pages
-from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation.forms import ExplainForm
 from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.reconciliation.rules import PILES
@@ -25,6 +21,10 @@ from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
+lazy from micro_projects.voting.decryption import recounting
+lazy from micro_projects.voting.reconciliation import actions
+lazy from micro_projects.voting.reconciliation import pages as reconciliation_pages
+lazy from micro_projects.voting.reconciliation import queries as reconciliation_queries
 
 
 @bp.get("/rounds/<code>/reconciliation")

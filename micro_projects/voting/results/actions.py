@@ -26,29 +26,30 @@ from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.transitions import disclose_not_voted_again, transition_each
 from micro_projects.voting import hookspecs as voting_hookspecs
-from micro_projects.voting.decryption import actions as decryption_actions
-from micro_projects.voting.exclusive_groups import queries as exclusive_group_queries
-from micro_projects.voting.freezing.queries import (
-    filter_on_live_ballot,
-    lacks_money,
-    never_rewritten,
-    roll_until,
-)
-from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.reconciliation import rules as reconciliation_rules
 from micro_projects.voting.results import files
 from micro_projects.voting.results.roll_changes import load_roll_changes
-from micro_projects.voting.rounds import announcements, enrolment, notifications, queries, rules, void_queries
+from micro_projects.voting.rounds import enrolment, queries, rules, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
 from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
-from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.voting.samples.check_queries import allows_adoption, find_check
 from micro_projects.voting.samples.disowned import remind_reviewers
 from micro_projects.voting.samples.rules import CHECK_AWAITED, ONLY_REPEAT, REST_DECIDED_BY
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.voting.decryption import actions as decryption_actions
+lazy from micro_projects.voting.exclusive_groups import queries as exclusive_group_queries
+lazy from micro_projects.voting.freezing.queries import (
+    filter_on_live_ballot,
+    lacks_money,
+    never_rewritten,
+    roll_until,
+)
+lazy from micro_projects.voting.reconciliation import queries as reconciliation_queries
+lazy from micro_projects.voting.rounds import announcements, notifications
+lazy from micro_projects.voting.rounds.roots import Roots
 
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
 ADOPTED_BY_OFFICE = N_(

@@ -17,13 +17,15 @@ from micro_projects.voting.counting import Count
 from micro_projects.voting.counting.messages.formatter import Formatter, Translate
 from micro_projects.voting.counting.messages.method import describe_method
 from micro_projects.voting.counting.messages.texts import describe_projects
-from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
-from micro_projects.voting.counting.round_json import Record, write_json
 from micro_projects.voting.decryption import explanation_json
-from micro_projects.voting.decryption import queries as decryption_queries
-from micro_projects.voting.results import export_metadata, notice_queries
-from micro_projects.voting.rounds import queries, record_content, rules
+from micro_projects.voting.results import notice_queries
+from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.models import Round
+lazy from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
+lazy from micro_projects.voting.counting.round_json import Record, write_json
+lazy from micro_projects.voting.decryption import queries as decryption_queries
+lazy from micro_projects.voting.results import export_metadata
+lazy from micro_projects.voting.rounds import record_content
 
 CARRIED = N_("议事会表决通过。")
 _REDUCED = N_("缩减数量后通过，原申请%(cost)s。")

@@ -18,8 +18,8 @@ from wtforms import StringField, SubmitField
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.results import files, notice_queries, receipt_queries
-from micro_projects.voting.rounds import pages, queries, receipts, record_content, rules
+from micro_projects.voting.results import files, notice_queries
+from micro_projects.voting.rounds import pages, queries, receipts, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.rules import AFTER
 from micro_projects.voting.trustees.queries import get_closing_time
@@ -27,6 +27,8 @@ from micro_projects.web import context
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.forms import Form, at_most, required
+lazy from micro_projects.voting.results import receipt_queries
+lazy from micro_projects.voting.rounds import record_content
 
 
 class FindForm(Form):

@@ -12,7 +12,6 @@ from micro_projects.disclosure.extensions.queries import seems_over_after
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.reconciliation import queries as reconciliation_queries
 from micro_projects.voting.results import background, files, notice_queries, roll_changes
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
@@ -24,6 +23,7 @@ from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.downloads import save_as
+lazy from micro_projects.voting.reconciliation import queries as reconciliation_queries
 
 bp.add_app_template_filter(mark_cost)
 bp.add_app_template_global(background.describe_backgrounds)

@@ -16,27 +16,19 @@ from micro_projects.kernel.jobs import require_due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.rounds import (
-    announcements,
-    casting,
-    enrolment,
-    keys,
-    notifications,
-    queries,
-    receipts,
-    rules,
-)
+from micro_projects.voting.rounds import casting, enrolment, keys, queries, receipts, rules
 from micro_projects.voting.rounds.casting_queries import get_voter_statuses
 from micro_projects.voting.rounds.households import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.outage_extension import after_outages, require_in_time
 from micro_projects.voting.rounds.queries import NOBODY, CastingRound
-from micro_projects.voting.rounds.roots import Roots, refresh_roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.voting.trustees import queries as trustee_queries
 from micro_projects.voting.trustees.rules import NOT_KEPT_YET
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.voting.rounds import announcements, notifications
+lazy from micro_projects.voting.rounds.roots import Roots, refresh_roots
 
 OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。")
 EXTENDED = N_(

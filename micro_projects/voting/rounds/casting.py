@@ -24,19 +24,11 @@ from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.rounds import (
-    ballot_rules,
-    households,
-    notifications,
-    queries,
-    receipts,
-    record_content,
-    rules,
-    turnout_record,
-)
+from micro_projects.voting.rounds import ballot_rules, households, queries, receipts, rules
 from micro_projects.voting.rounds.models import MissingBallot, RollMark, Round
 from micro_projects.voting.rounds.outage_extension import require_in_time
 from micro_projects.voting.rounds.queries import CastingRound, VoterStatus
+lazy from micro_projects.voting.rounds import notifications, record_content, turnout_record
 
 _LOCK = select(Round.id).where(Round.id == bindparam("round_id")).with_for_update(key_share=True)
 

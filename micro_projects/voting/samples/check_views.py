@@ -18,7 +18,7 @@ from micro_projects.voting.ballots.pages import build_uncached_response
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import frozen_flats, pages, provenance, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.samples import check_actions, check_queries, rules
+from micro_projects.voting.samples import check_queries, rules
 from micro_projects.voting.samples.check_models import VoteCall, VoteCheck
 from micro_projects.voting.samples.disowned import map_follow_ups
 from micro_projects.voting.samples.findings import describe_findings
@@ -29,6 +29,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.preview import publish
+lazy from micro_projects.voting.samples import check_actions
 
 bp.add_app_template_global(check_queries.find_check, "find_vote_check")
 bp.add_app_template_global(check_queries.list_adopted_votes)

@@ -10,8 +10,8 @@ from wtforms import SelectField, StringField, SubmitField, ValidationError
 
 from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.simulation.runner import MOST_THRESHOLDS
 from micro_projects.web.forms import Form, MoneyField, at_most, to_half_width
+lazy from micro_projects.voting.simulation.runner import MOST_THRESHOLDS
 
 
 class SimulationForm(Form):

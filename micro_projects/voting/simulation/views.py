@@ -13,8 +13,6 @@ from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import pages
-from micro_projects.voting.simulation import pages as simulation_pages
-from micro_projects.voting.simulation import runner
 from micro_projects.voting.simulation.forms import SimulationForm
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
@@ -23,6 +21,8 @@ from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import get_place_name
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.simulation import pages as simulation_pages
+lazy from micro_projects.voting.simulation import runner
 
 
 @bp.get("/c/<place>/<cycle:year>/simulation")

@@ -21,9 +21,9 @@ from micro_projects.kernel.task_labels import Button, label_task
 from micro_projects.voting.step_queries import OpenRound, list_resident_votes
 from micro_projects.voting.trustees import actions, queries, rules
 from micro_projects.voting.trustees.models import KeyShare
-from micro_projects.voting.trustees.pages import can_return_share, list_returned_shares
 from micro_projects.voting.trustees.queries import find_barred
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.voting.trustees.pages import can_return_share, list_returned_shares
 
 TAKE = N_("领取开票密钥份额（%(seat)s）")
 CONFIRM = N_("核对已抄录的开票密钥份额")

@@ -14,7 +14,7 @@ from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.trustees import actions, pages, printing
+from micro_projects.voting.trustees import actions
 from micro_projects.voting.trustees.forms import ConfirmForm, ReturnForm
 from micro_projects.voting.trustees.queries import get_closing_time
 from micro_projects.web.access import allow
@@ -23,6 +23,7 @@ from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.voting.trustees import pages, printing
 
 bp.add_app_template_global(secrecy.describe_secrecy)
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from io import BytesIO
 from pathlib import Path
 
-from babel.messages.mofile import write_mo
-from babel.messages.pofile import read_po
+lazy from babel.messages.mofile import write_mo
+lazy from babel.messages.pofile import read_po
 
 
 def compile_po(path: Path) -> bytes:

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 import pylopdf_fonts_zh_cn
-import segno
+lazy import segno
 
 from micro_projects.kernel.rare_characters import standardize_characters
 from micro_projects.paths import top

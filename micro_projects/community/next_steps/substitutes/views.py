@@ -6,8 +6,6 @@ from flask import render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.next_steps.display import fill_message
-from micro_projects.community.next_steps.substitutes import actions, queries
-from micro_projects.community.next_steps.substitutes.queries import Purpose
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.leave import rules as leave_rules
@@ -23,6 +21,8 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
+lazy from micro_projects.community.next_steps.substitutes import actions, queries
+lazy from micro_projects.community.next_steps.substitutes.queries import Purpose
 
 
 @bp.route("/people/<place>/substitutes/new", methods=["GET", "POST"])

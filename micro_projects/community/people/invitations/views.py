@@ -16,10 +16,8 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people.activation.rules import GROUP, LIFE
 from micro_projects.community.people.activation.views import INVITATION, is_anothers_invitation
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.invitations import actions, queries, rules
-from micro_projects.community.people.invitations.buildings import list_offered_buildings
+from micro_projects.community.people.invitations import queries, rules
 from micro_projects.community.people.invitations.forms import InviteForm, JoinForm
-from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_rules
 from micro_projects.community.people.requests.applicant_views import find_open_activation, start_activation
 from micro_projects.community.people.requests.join_queries import (
@@ -28,7 +26,6 @@ from micro_projects.community.people.requests.join_queries import (
     list_last_actions,
 )
 from micro_projects.community.people.requests.register_views import count_attempt
-from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.sign_in import phones
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -46,6 +43,10 @@ from micro_projects.web.preview import ask_first
 from micro_projects.web.secret_flash import clear_secret, read_secret, store_secret
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.community.people.invitations import actions
+lazy from micro_projects.community.people.invitations.buildings import list_offered_buildings
+lazy from micro_projects.community.people.requests import actions as request_actions
+lazy from micro_projects.community.people.roll.resident_actions import Details
 
 
 @bp.route("/c/<place>/invitations", methods=["GET", "POST"])

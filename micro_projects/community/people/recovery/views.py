@@ -9,12 +9,13 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.matching import bare
-from micro_projects.community.people.recovery import actions, queries
+from micro_projects.community.people.recovery import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+lazy from micro_projects.community.people.recovery import actions
 
 
 @bp.route("/recoveries", methods=["GET", "POST"])

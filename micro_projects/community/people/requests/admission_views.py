@@ -10,16 +10,10 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation.queries import whereabouts
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.requests import admission_queries, join_actions, join_queries, join_rules
+from micro_projects.community.people.requests import join_actions, join_queries, join_rules
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.counter_views import render_waiting_page
 from micro_projects.community.people.requests.forms import PastedChat
-from micro_projects.community.people.requests.pasted_chat import (
-    KeptChat,
-    keep_chat,
-    read_choices,
-    render_chat,
-)
 from micro_projects.community.people.requests.sender_rules import Directory
 from micro_projects.community.places import queries as place_queries
 from micro_projects.kernel.refusal import N_
@@ -29,6 +23,13 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import ask_first
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.community.people.requests import admission_queries
+lazy from micro_projects.community.people.requests.pasted_chat import (
+    KeptChat,
+    keep_chat,
+    read_choices,
+    render_chat,
+)
 
 
 @bp.post("/c/<place>/requests")

@@ -15,7 +15,6 @@ from micro_projects.community.people.activation.views import TICKET
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.queries import vault
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_queries
-from micro_projects.community.people.requests.actions import VISITOR
 from micro_projects.community.people.requests.join_models import JoinApplication
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.requests.queries import decrypt_form_data
@@ -27,6 +26,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import WRITE_FAILURES, begin_write
+lazy from micro_projects.community.people.requests.actions import VISITOR
 
 _RETURNING = ("people.show_application", "people.join", "people.register", "front.home")
 """The pages that an applicant reopens to see whether they are confirmed."""

@@ -13,13 +13,11 @@ from micro_projects.community.people import hookspecs as people_hookspecs
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.matching import bare
-from micro_projects.community.people.requests import actions, join_actions, join_queries, join_rules, rules
+from micro_projects.community.people.requests import join_actions, join_queries, join_rules, rules
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.forms import ConfirmApplicant, PastedChat, RefuseRequest
 from micro_projects.community.people.requests.models import PersonRequest
-from micro_projects.community.people.requests.pasted_chat import find_chat, render_chat
 from micro_projects.community.people.roll import households
-from micro_projects.community.people.roll.removed_queries import RemovedResident
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
@@ -30,6 +28,9 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.preview import publish
+lazy from micro_projects.community.people.requests import actions
+lazy from micro_projects.community.people.requests.pasted_chat import find_chat, render_chat
+lazy from micro_projects.community.people.roll.removed_queries import RemovedResident
 
 
 @bp.app_template_global("describe_removal")

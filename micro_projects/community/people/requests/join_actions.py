@@ -19,13 +19,10 @@ from micro_projects.community.people.activation import queries as activation_que
 from micro_projects.community.people.matching import fold_name
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.own_records import mark_disputable
-from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import join_queries, join_rules, rules
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests.join_models import JoinApplication, PendingAction
 from micro_projects.community.people.requests.sender_rules import Directory
-from micro_projects.community.people.roll.resident_actions import Details, add_resident
-from micro_projects.community.people.roll.restore_actions import restore_resident
 from micro_projects.community.people.sign_in import tokens
 from micro_projects.community.people.sign_in.resident_actions import open_without_password
 from micro_projects.community.places.models import Place
@@ -35,6 +32,9 @@ from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.text import public_name
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.community.people.requests import actions as request_actions
+lazy from micro_projects.community.people.roll.resident_actions import Details, add_resident
+lazy from micro_projects.community.people.roll.restore_actions import restore_resident
 
 _RECOVERED = N_(
     "您的账号已在一部手机上找回，原有的登录和密码均已失效。持该手机的人可以用您的名义投票。如非本人申请，请向居务监督委员会反映。"

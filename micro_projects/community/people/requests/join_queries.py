@@ -33,9 +33,9 @@ from micro_projects.community.people.roll.flat_rules import (
     read_building,
 )
 from micro_projects.community.people.roll.models import RollClue
-from micro_projects.community.people.roll.removed_queries import RemovedResident, find_removed
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+lazy from micro_projects.community.people.roll.removed_queries import RemovedResident, find_removed
 
 _ASKED_TOGETHER = ("namesake", "doubtful_flat", "occupied")
 """Keys of `join_rules.SET_APART` that staff answer beside the ticks. The others need the applicant's own page."""

@@ -15,7 +15,6 @@ from micro_projects.community.people.activation import queries as activation_que
 from micro_projects.community.people.activation.rules import GROUP, LENGTH
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.identity import Newcomer
-from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import queries as request_queries
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import AddressForm, IdentityForm
@@ -34,6 +33,7 @@ from micro_projects.web.formatting import get_place_name
 from micro_projects.web.idempotency import DuplicateSubmission
 from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.transactions import begin_attempt, begin_form_write
+lazy from micro_projects.community.people.requests import actions as request_actions
 
 SAID = "said_who"
 """Session key for the token of the submitted details, which are stored encrypted on the server."""

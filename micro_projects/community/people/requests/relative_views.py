@@ -12,9 +12,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.requests import applicant_phone, join_actions, join_queries, join_rules
-from micro_projects.community.people.requests.actions import VISITOR
 from micro_projects.community.people.requests.forms import RelativeForm
-from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.sign_in import phones
 from micro_projects.community.people.sign_in.resident_rules import MOST_ON_PHONE
 from micro_projects.community.places.models import Place
@@ -25,6 +23,8 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.community.people.requests.actions import VISITOR
+lazy from micro_projects.community.people.roll.resident_actions import Details
 
 
 @bp.app_template_global("may_add_relative")

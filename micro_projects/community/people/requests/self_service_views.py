@@ -13,7 +13,6 @@ from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import queries as activation_queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import (
     NewHousehold,
@@ -35,6 +34,7 @@ from micro_projects.web.forms import Form
 from micro_projects.web.idempotency import record_submission
 from micro_projects.web.secret_flash import clear_secret, read_secret, store_secret
 from micro_projects.web.transactions import begin_attempt, begin_create, begin_write
+lazy from micro_projects.community.people.requests import actions as request_actions
 
 
 @bp.route("/account/phone", methods=["GET", "POST"])

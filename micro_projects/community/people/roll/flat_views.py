@@ -9,7 +9,7 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.roll import households, resident_actions
+from micro_projects.community.people.roll import households
 from micro_projects.community.people.roll.views import get_managed_community, load_full_names
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
@@ -18,6 +18,7 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
+lazy from micro_projects.community.people.roll import resident_actions
 
 _MOST_PAIRS = 100
 

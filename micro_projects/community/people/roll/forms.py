@@ -9,12 +9,12 @@ from flask_babel import lazy_pgettext
 from wtforms import SelectField, StringField, SubmitField
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.roll.resident_rules import WHY_NUMBER
 from micro_projects.tables import cell_types
 from micro_projects.web.formatting import get_place_name
 from micro_projects.web.forms import Form, at_most, required
 from micro_projects.web.import_feedback import CellValidator
+lazy from micro_projects.community.people.roll.resident_actions import Details
 
 _NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
 

@@ -12,19 +12,7 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.people import pending_files
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import ConfirmRoll, ImportRoll
-from micro_projects.community.people.roll import (
-    batched_import,
-    file_parser,
-    household_rules,
-    import_actions,
-    import_comparison,
-    importer,
-    namesake_rules,
-)
-from micro_projects.community.people.roll.file_columns import WITH_HOME
-from micro_projects.community.people.roll.file_parser import ParsedRoll
-from micro_projects.community.people.roll.import_comparison import Renewal
-from micro_projects.community.people.roll.import_worker import may_transfer_residents, purpose
+from micro_projects.community.people.roll import household_rules
 from micro_projects.community.people.roll.rules import (
     NO_IMPORT,
     PENDING_GONE,
@@ -45,6 +33,18 @@ from micro_projects.web.import_feedback import format_faults, note
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.community.people.roll import (
+    batched_import,
+    file_parser,
+    import_actions,
+    import_comparison,
+    importer,
+    namesake_rules,
+)
+lazy from micro_projects.community.people.roll.file_columns import WITH_HOME
+lazy from micro_projects.community.people.roll.file_parser import ParsedRoll
+lazy from micro_projects.community.people.roll.import_comparison import Renewal
+lazy from micro_projects.community.people.roll.import_worker import may_transfer_residents, purpose
 
 MOST_FAULTS = 200
 """Maximum errors shown."""

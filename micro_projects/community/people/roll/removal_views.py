@@ -7,7 +7,6 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.roll import actions
 from micro_projects.community.people.roll.resident_rules import MOVED_AWAY, NOT_IN_FILE, REASONS
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
@@ -16,6 +15,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+lazy from micro_projects.community.people.roll import actions
 
 _MOST_SHOWN = 200
 

@@ -15,11 +15,9 @@ from micro_projects.community.people.activation import queries as activation_que
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import OpenResidentAccount, RemoveFromRoll, ResetPassword
 from micro_projects.community.people.models import RollEntry
-from micro_projects.community.people.roll import actions as roll_actions
-from micro_projects.community.people.roll import households, resident_actions, search
+from micro_projects.community.people.roll import households, search
 from micro_projects.community.people.roll.blind_index_rules import field_of
 from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, CorrectResidentForm
-from micro_projects.community.people.roll.namesake_rules import SOMEBODY_ELSE
 from micro_projects.community.people.roll.resident_rules import REASONS, SAY_IF_REMOVED
 from micro_projects.community.people.roll.views import get_managed_community, load_full_names
 from micro_projects.community.places import queries as place_queries
@@ -34,6 +32,9 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.i18n.messages import build_message, translate_message
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.community.people.roll import actions as roll_actions
+lazy from micro_projects.community.people.roll import resident_actions
+lazy from micro_projects.community.people.roll.namesake_rules import SOMEBODY_ELSE
 
 _REMOVAL = N_("%(name)s（%(household)s）将被移出名册，此后无法以本社区居民身份提案和附议。")
 

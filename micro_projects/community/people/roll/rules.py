@@ -8,12 +8,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from micro_projects.community.people.roll.file_columns import HOME
 from micro_projects.kernel.id_numbers import compute_check_character
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.tables.cell_types import compact, says_none
 from micro_projects.tables.rows import Fault, Row
+lazy from micro_projects.community.people.roll.file_columns import HOME
 
 OF_AGE = 18
 LONGEST_HOUSEHOLD = 30

@@ -6,9 +6,9 @@ from flask import current_app, render_template, url_for
 from markupsafe import Markup
 
 from micro_projects.community.people.blueprint import bp
-from micro_projects.community.people.roll.take_up_queries import load_take_up
 from micro_projects.community.people.roll.views import get_managed_community
 from micro_projects.web.access import allow
+lazy from micro_projects.community.people.roll.take_up_queries import load_take_up
 
 
 @bp.get("/c/<place>/residents")

@@ -11,7 +11,6 @@ from micro_projects.community.people.activation.queries import open_channels
 from micro_projects.community.people.activation.views import TICKET
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.requests.actions import VISITOR
 from micro_projects.community.people.sign_in import sessions, sms_actions, sms_rules, two_step_views
 from micro_projects.community.people.sign_in.phone_queries import list_people_by_phone
 from micro_projects.community.people.sign_in.sms_forms import EnterCodeForm, RequestCodeForm
@@ -23,6 +22,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.security_notes import get_security_notes
 from micro_projects.web.transactions import begin_attempt
+lazy from micro_projects.community.people.requests.actions import VISITOR
 
 _PENDING = "sms-sign-in"
 

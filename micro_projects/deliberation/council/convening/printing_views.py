@@ -10,8 +10,6 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import find_item_obstacles
 from micro_projects.deliberation.council.disputes.queries import list_marks
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
-from micro_projects.deliberation.council.minutes import current_text
-from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
@@ -26,6 +24,8 @@ from micro_projects.web.context import now
 from micro_projects.web.formatting import day, moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Data, Document
+lazy from micro_projects.deliberation.council.minutes import current_text
+lazy from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 
 
 @bp.get("/sessions/<code>/agenda.pdf")

@@ -25,7 +25,6 @@ from micro_projects.community.people.office_queries import (
     load_reset_waits,
 )
 from micro_projects.deliberation.council.disputes import queries, rules
-from micro_projects.deliberation.council.minutes import recount
 from micro_projects.deliberation.council.motions.repeat_votes import send_to_new_vote
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.queries import find_record
@@ -41,6 +40,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link, OpenRecord
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.deliberation.council.minutes import recount
 
 _DISPUTED = N_("会议%(session)s到会名单中的一位成员反映纸面记录不实，将于%(due)s前核查。")
 _DISPUTED_WITH_HOLD = N_("一位成员对提前或改日召开的会议%(session)s提出意见，最迟%(due)s核查，其间暂停审定。")

@@ -7,7 +7,7 @@ from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live import door_actions, door_rules, refusals, state_cache
+from micro_projects.deliberation.council.live import door_rules, refusals
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
@@ -15,6 +15,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.pdf.render import draw_qr_code
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.deliberation.council.live import door_actions, state_cache
 
 
 def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:

@@ -8,10 +8,10 @@ from flask import Response, render_template, request
 from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live import state_cache
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
+lazy from micro_projects.deliberation.council.live import state_cache
 
 
 @bp.get("/sessions/<code>/projector")

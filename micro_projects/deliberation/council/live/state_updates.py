@@ -12,17 +12,17 @@ from typing import Any
 
 from micro_projects.community.audit_trail import actions as audit_trail
 from micro_projects.deliberation.council.live import change_signal, queries
-from micro_projects.deliberation.council.live import state as live_state
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions import state as session_state
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.sessions.state import SessionState
-from micro_projects.deliberation.council.speeches import queries as speech_queries
-from micro_projects.deliberation.council.speeches.floor import lapse
-from micro_projects.deliberation.council.speeches.queries import Floor
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
+lazy from micro_projects.deliberation.council.live import state as live_state
+lazy from micro_projects.deliberation.council.speeches import queries as speech_queries
+lazy from micro_projects.deliberation.council.speeches.floor import lapse
+lazy from micro_projects.deliberation.council.speeches.queries import Floor
 
 _is_batching: ContextVar[bool] = ContextVar("several acts of one press", default=False)
 

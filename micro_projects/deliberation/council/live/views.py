@@ -9,19 +9,16 @@ from flask import redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.apologies import queries as apology_queries
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.convening import actions as convening_actions
-from micro_projects.deliberation.council.convening import rescheduling
 from micro_projects.deliberation.council.convening.obstacles import (
     INCOMPLETE,
     find_item_obstacles,
     list_incomplete,
 )
 from micro_projects.deliberation.council.convening.pages import read_schedule, session_page
-from micro_projects.deliberation.council.live import console, state_cache, state_updates
-from micro_projects.deliberation.council.minutes.progress import load_progress
+from micro_projects.deliberation.council.live import state_updates
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import reductions
 from micro_projects.deliberation.council.motions.vote_rules import REDUCIBLE
@@ -56,6 +53,10 @@ from micro_projects.web.forms import Form, format_errors
 from micro_projects.web.optimistic_lock import guard_edit, hash_version
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.deliberation.council.apologies import queries as apology_queries
+lazy from micro_projects.deliberation.council.convening import rescheduling
+lazy from micro_projects.deliberation.council.live import console, state_cache
+lazy from micro_projects.deliberation.council.minutes.progress import load_progress
 
 
 @bp.get("/sessions/<code>/chair")

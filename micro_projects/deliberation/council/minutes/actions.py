@@ -14,7 +14,7 @@ from micro_projects.community.people.actions import require_own_password
 from micro_projects.community.people.queries import actor
 from micro_projects.community.places import queries as place_queries
 from micro_projects.deliberation.council import notifications, refusals
-from micro_projects.deliberation.council.minutes import drafting, drafting_record, rotation
+from micro_projects.deliberation.council.minutes import rotation
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.minutes.member_records import notify_members
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
@@ -41,6 +41,7 @@ from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.preview import show_page
+lazy from micro_projects.deliberation.council.minutes import drafting, drafting_record
 
 LOT_PURPOSE = "signers"
 DICE = "会场当众掷六次骰子，依次记下点数"  # zh only

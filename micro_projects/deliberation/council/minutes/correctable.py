@@ -19,17 +19,10 @@ from micro_projects.community.people.office_queries import list_administrators
 from micro_projects.deliberation.council.disputes.queries import list_unrepaired
 from micro_projects.deliberation.council.disputes.records import DisputedMeeting
 from micro_projects.deliberation.council.disputes.rules import PRESENCE, VOTE_NEEDED
-from micro_projects.deliberation.council.minutes import (
-    current_text,
-    drafting_record,
-    recount,
-    rules,
-)
+from micro_projects.deliberation.council.minutes import rules
 from micro_projects.deliberation.council.minutes.member_records import notify_members
 from micro_projects.deliberation.council.minutes.models import Minutes
-from micro_projects.deliberation.council.minutes.recount import Count, read_figures
 from micro_projects.deliberation.council.motions import repeat_votes
-from micro_projects.deliberation.council.paper_notices.confirming import disclose_short_notice
 from micro_projects.deliberation.council.paper_notices.rules import check_notice_day
 from micro_projects.deliberation.council.paper_records import rules as paper_record_rules
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
@@ -65,6 +58,9 @@ from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.deliberation.council.minutes import current_text, drafting_record, recount
+lazy from micro_projects.deliberation.council.minutes.recount import Count, read_figures
+lazy from micro_projects.deliberation.council.paper_notices.confirming import disclose_short_notice
 
 NEW_VOTE = N_("第%(item)d项的法定人数或多数因此改变，原表决无效，重新表决。")
 RESULTS_STAND = N_("按更正后的名单，各项表决的结果不变。")

@@ -13,8 +13,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.disputes.queries import list_marks
-from micro_projects.deliberation.council.minutes import actions, current_text, progress, rotation, rules
-from micro_projects.deliberation.council.minutes.attendance import describe_attendance
+from micro_projects.deliberation.council.minutes import actions, rotation, rules
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import outcomes, queries, stored_messages
 from micro_projects.deliberation.council.sessions.forms import (
@@ -36,6 +35,8 @@ from micro_projects.web.forms import format_errors
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create
+lazy from micro_projects.deliberation.council.minutes import current_text, progress
+lazy from micro_projects.deliberation.council.minutes.attendance import describe_attendance
 
 bp.add_app_template_filter(correct_quotations, "corrected")
 bp.add_app_template_filter(rules.shorten_hash, "check_code")

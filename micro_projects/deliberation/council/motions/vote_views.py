@@ -14,7 +14,7 @@ from micro_projects.deliberation.council.live.views import (
     read_unselected_members,
     redirect_to_session,
 )
-from micro_projects.deliberation.council.motions import joint_vote_actions, vote_actions, vote_rules
+from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.stored_messages import format_item_refusal
 from micro_projects.kernel.refusal import require
@@ -22,6 +22,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.deliberation.council.motions import joint_vote_actions, vote_actions
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/call")

@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.committee import queries as committee_q
 from micro_projects.deliberation.council.convening.actions import due_motions
 from micro_projects.deliberation.council.convening.obstacles import list_left_off
 from micro_projects.deliberation.council.convening.queries import find_last_venue
-from micro_projects.deliberation.council.paper_notices import actions, rules
+from micro_projects.deliberation.council.paper_notices import rules
 from micro_projects.deliberation.council.paper_notices.forms import HeldMeetingForm, PaperNoticeForm
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -29,6 +29,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
 from micro_projects.web.preview import publish
+lazy from micro_projects.deliberation.council.paper_notices import actions
 
 
 @bp.route("/c/<place>/sessions/held", methods=["GET", "POST"])

@@ -19,11 +19,8 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.obstacles import DELAYS, find_item_obstacles
 from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.convening.upcoming_motions import NOT_READY
-from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.minutes.sentence_templates import ENDED
-from micro_projects.deliberation.council.paper_notices.confirming import describe_short_notice
-from micro_projects.deliberation.council.paper_records import actions, late_entry, queries, rules
-from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
+from micro_projects.deliberation.council.paper_records import queries, rules
 from micro_projects.deliberation.council.paper_records.forms import MOTIONS, RecordForm, ReturnForm
 from micro_projects.deliberation.council.paper_records.models import PaperRecord
 from micro_projects.deliberation.council.paper_records.timing_queries import load_readiness
@@ -59,6 +56,10 @@ from micro_projects.web.optimistic_lock import (
     require_unchanged,
 )
 from micro_projects.web.preview import publish
+lazy from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
+lazy from micro_projects.deliberation.council.paper_notices.confirming import describe_short_notice
+lazy from micro_projects.deliberation.council.paper_records import actions, late_entry
+lazy from micro_projects.deliberation.council.paper_records.departures import needs_box_statement
 
 
 @bp.route("/sessions/<code>/paper", methods=["GET", "POST"])

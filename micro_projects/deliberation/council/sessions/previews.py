@@ -6,13 +6,13 @@ from collections.abc import Sequence
 
 from flask_babel import gettext as _
 
-from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.sessions import outcomes, stored_messages
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.web.formatting import moment
 from micro_projects.web.i18n.messages import Sentence
 from micro_projects.web.pending_disclosure import PublicPage, PublicRow
+lazy from micro_projects.deliberation.council.minutes.current_text import show_paragraphs
 
 
 def build_notice_page(

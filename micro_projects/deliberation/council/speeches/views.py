@@ -17,14 +17,14 @@ from micro_projects.deliberation.council.live.views import (
 )
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.forms import OutOfTurn, Ruling, SpeechSummaryForm
-from micro_projects.deliberation.council.speeches import actions, rules
-from micro_projects.deliberation.council.speeches import queries as speech_queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import guard_edit
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.deliberation.council.speeches import actions, rules
+lazy from micro_projects.deliberation.council.speeches import queries as speech_queries
 
 
 @bp.post("/sessions/<code>/speeches")

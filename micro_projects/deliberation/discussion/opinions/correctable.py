@@ -14,9 +14,7 @@ from micro_projects.community.audit_trail import hookspecs as audit_trail_hooksp
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.cycles.ruleset.definition import KINDS
-from micro_projects.deliberation.discussion.amendments.keeping import repeat_answers, sort_conditions
-from micro_projects.deliberation.discussion.opinions import actions, queries, rules
-from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
+from micro_projects.deliberation.discussion.opinions import queries, rules
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.deliberation.discussion.opinions.review_actions import LUMP_SUM, PRICE_NEEDED
 from micro_projects.deliberation.discussion.real_days import check_day
@@ -28,7 +26,6 @@ from micro_projects.disclosure.corrections.rows import Cell, RowRecord, build_ce
 from micro_projects.disclosure.corrections.rules import PRICED_NOTICES, VOTED_PRICE
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.notices.correction_rules import adds_outcome
 from micro_projects.disclosure.notices.voiding import ask_to_repost
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -49,6 +46,10 @@ from micro_projects.proposals.proposal.transitions import require_no_interest, r
 from micro_projects.web import slips
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.deliberation.discussion.amendments.keeping import repeat_answers, sort_conditions
+lazy from micro_projects.deliberation.discussion.opinions import actions
+lazy from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
+lazy from micro_projects.disclosure.notices.correction_rules import adds_outcome
 
 OPEN_STATES = ("screened_in", "deliberating", "deferred", "advanced")
 _VOTED_STATES = frozenset(

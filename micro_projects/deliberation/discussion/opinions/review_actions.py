@@ -6,19 +6,20 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from micro_projects.deliberation.discussion.opinions import actions, rules
-from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
+from micro_projects.deliberation.discussion.opinions import rules
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.conditions.activities import waive_maintenance
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.actions import screen
 from micro_projects.web import slips
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.deliberation.discussion.opinions import actions
+lazy from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
+lazy from micro_projects.proposals.conditions.activities import waive_maintenance
 
 PRICE_NEEDED = Refusal("price_needed", N_("核定价格须大于零。"), N_("如按估算金额办理，请将价格留空。"), 422)
 OVER_LIMIT = N_(

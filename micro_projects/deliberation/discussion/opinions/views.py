@@ -14,9 +14,8 @@ from micro_projects.community.files import actions as file_actions
 from micro_projects.cycles.ruleset.definition import KINDS
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
-from micro_projects.deliberation.discussion.opinions import actions, queries
+from micro_projects.deliberation.discussion.opinions import queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
-from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.forms import FORMS, QuotationForm
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -34,6 +33,8 @@ from micro_projects.web.forms import Form
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values, record_version
 from micro_projects.web.preview import publish
+lazy from micro_projects.deliberation.discussion.opinions import actions
+lazy from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 
 
 @bp.get("/proposals/<code>/opinion")

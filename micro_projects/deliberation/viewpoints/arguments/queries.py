@@ -16,15 +16,15 @@ from micro_projects.deliberation.discussion.comments.models import Comment, Comm
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.moderation.models import Contribution
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.deliberation.viewpoints.arguments import bridging
-from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark, ArgumentRank
-from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.disclosure.masks import queries as mask_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
+lazy from micro_projects.deliberation.viewpoints.arguments import bridging
+lazy from micro_projects.deliberation.viewpoints.arguments.bridging import Marks
+lazy from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 
 
 class RankedArgument(NamedTuple):

@@ -13,10 +13,9 @@ from micro_projects.deliberation.discussion.comments import queries as comment_q
 from micro_projects.deliberation.moderation import queries as moderation_queries
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.answer_views import resident
-from micro_projects.deliberation.viewpoints.arguments import actions, queries
+from micro_projects.deliberation.viewpoints.arguments import queries
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import ArgumentForm, PickForm
-from micro_projects.deliberation.viewpoints.groups.group_statistics import FEWEST
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_page_queries
 from micro_projects.proposals.proposal import queries as proposal_queries
@@ -29,6 +28,8 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.deliberation.viewpoints.arguments import actions
+lazy from micro_projects.deliberation.viewpoints.groups.group_statistics import FEWEST
 
 
 def address(code: str) -> str:

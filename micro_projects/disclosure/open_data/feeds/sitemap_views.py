@@ -10,12 +10,12 @@ from flask import Response, current_app, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.disclosure.open_data.blueprint import bp
-from micro_projects.disclosure.open_data.feeds import sitemap_queries
 from micro_projects.disclosure.open_data.refusals import NO_FILE
-from micro_projects.disclosure.open_data.tables.value_formats import instant
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.converters import parse_integer
+lazy from micro_projects.disclosure.open_data.feeds import sitemap_queries
+lazy from micro_projects.disclosure.open_data.tables.value_formats import instant
 
 NAMESPACE = "http://www.sitemaps.org/schemas/sitemap/0.9"
 Address = tuple[str, datetime | None]

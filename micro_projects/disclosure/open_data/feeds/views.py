@@ -5,9 +5,9 @@ from __future__ import annotations
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.places import queries as place_queries
-from micro_projects.disclosure.open_data import cache, responses
 from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.web.access import allow
+lazy from micro_projects.disclosure.open_data import cache, responses
 
 
 @bp.get("/c/<place>/notices.atom")

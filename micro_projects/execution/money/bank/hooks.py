@@ -11,7 +11,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.money.bank.next_steps import list_bank_steps
 from micro_projects.execution.money.bank.orders import actions as order_actions
-from micro_projects.execution.money.bank.orders import double_payment_queries, payment_queries
 from micro_projects.execution.money.bank.rules import payment_code
 from micro_projects.execution.on_screen.payments import queries
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
@@ -21,6 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web import hookspecs as web_hookspecs
 from micro_projects.web.access import may
+lazy from micro_projects.execution.money.bank.orders import double_payment_queries, payment_queries
 
 
 def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None) -> Markup:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from wtforms import StringField
 
-from micro_projects.execution.money.budget_codes import rules
-from micro_projects.execution.money.budget_codes.rules import Codes
 from micro_projects.web.forms import Form, at_most, required
+lazy from micro_projects.execution.money.budget_codes import rules
+lazy from micro_projects.execution.money.budget_codes.rules import Codes
 
 
 class Classify(Form):

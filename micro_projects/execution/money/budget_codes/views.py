@@ -12,9 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.money.budget_codes import actions, queries
 from micro_projects.execution.money.budget_codes.forms import Classify
-from micro_projects.execution.money.budget_codes.rules import Codes
 from micro_projects.execution.money.funds.top_ups import queries as top_up_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.form_handling import handle_project_form
@@ -25,6 +23,8 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
+lazy from micro_projects.execution.money.budget_codes import actions, queries
+lazy from micro_projects.execution.money.budget_codes.rules import Codes
 
 
 @bp.route("/c/<place>/<cycle:year>/money/codes", methods=["GET", "POST"])

@@ -14,12 +14,12 @@ from micro_projects.disclosure.corrections.records import Assessment, Correctabl
 from micro_projects.execution.money.funds import real_days, rules
 from micro_projects.execution.money.funds.income_reversals.filter_queries import is_not_reversed
 from micro_projects.execution.money.funds.models import Posting
-from micro_projects.execution.papers import booking
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.execution.papers import booking
 
 _LABEL = N_("第%(number)d号账目（%(act)s%(amount)s）的日期")
 

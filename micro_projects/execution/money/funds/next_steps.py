@@ -17,7 +17,6 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.money.funds.freezes import queries as freeze_queries
 from micro_projects.execution.money.funds.income_reversals.models import IncomeReversal
-from micro_projects.execution.money.funds.income_reversals.queries import NEAREST
 from micro_projects.execution.money.funds.instalments.queries import list_waiting
 from micro_projects.execution.money.funds.models import Posting
 from micro_projects.execution.money.funds.pledges.queries import list_reported
@@ -37,6 +36,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.next_steps import Link, NextStep, OpenRecord
 from micro_projects.kernel.refusal import N_, NC_
 from micro_projects.kernel.task_labels import Button, label_task
+lazy from micro_projects.execution.money.funds.income_reversals.queries import NEAREST
 
 TOP_UP = N_("核对并确认追加拨款%(amount)s（%(document)s）")
 _CHECKS = {

@@ -12,8 +12,6 @@ from wtforms.validators import Optional, StopValidation
 from micro_projects.community.files.forms import UploadField
 from micro_projects.community.files.models import OFD, XML
 from micro_projects.execution.money.invoices.contents import InvoiceContents, load_contents
-from micro_projects.execution.money.invoices.parser import ParsedInvoice
-from micro_projects.execution.money.invoices.rules import InvoiceDetails
 from micro_projects.execution.money.invoices.uploads import prepare_invoice
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.forms import (
@@ -24,6 +22,8 @@ from micro_projects.web.forms import (
     require_choice,
     required,
 )
+lazy from micro_projects.execution.money.invoices.parser import ParsedInvoice
+lazy from micro_projects.execution.money.invoices.rules import InvoiceDetails
 
 
 class InvoiceField(UploadField):

@@ -9,13 +9,14 @@ from io import BytesIO
 from pathlib import Path
 from typing import IO
 
-from micro_projects.community.files import decoder_sandbox, rules, uploads
+from micro_projects.community.files import rules, uploads
 from micro_projects.community.files.models import DOCUMENT, OFD, XML
 from micro_projects.community.files.uploads import StoredUpload
 from micro_projects.execution.money.invoices.contents import InvoiceContents, load_contents
-from micro_projects.execution.money.invoices.parser import FINAL_REFUSALS, NOT_AN_INVOICE
 from micro_projects.kernel.memory_budget import BUSY
 from micro_projects.kernel.refusal import Refused, require
+lazy from micro_projects.community.files import decoder_sandbox
+lazy from micro_projects.execution.money.invoices.parser import FINAL_REFUSALS, NOT_AN_INVOICE
 
 READER = Path(__file__).with_name("reader.py")
 _LIBRARIES = ("PIL", "pillow_heif", "pypdfium2", "zxingcpp", "micro_projects")

@@ -9,11 +9,8 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.money.invoices import actions, queries
 from micro_projects.execution.money.invoices.contents import load_contents
 from micro_projects.execution.money.invoices.forms import CompleteInvoice, CorrectInvoice
-from micro_projects.execution.money.invoices.rules import InvoiceDetails
-from micro_projects.execution.money.invoices.warnings import describe_differences
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.form_handling import handle_project_form
 from micro_projects.kernel.money import ZERO
@@ -22,6 +19,9 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.optimistic_lock import Values, guard_edit, record_values
+lazy from micro_projects.execution.money.invoices import actions, queries
+lazy from micro_projects.execution.money.invoices.rules import InvoiceDetails
+lazy from micro_projects.execution.money.invoices.warnings import describe_differences
 
 
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])

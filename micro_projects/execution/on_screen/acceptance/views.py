@@ -13,10 +13,8 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.on_screen.acceptance import actions, checklist_actions, rules
 from micro_projects.execution.on_screen.acceptance import queries as acceptance_queries
-from micro_projects.execution.on_screen.acceptance.actions import HandOver
-from micro_projects.execution.on_screen.acceptance.checklist_actions import Fault
+from micro_projects.execution.on_screen.acceptance import rules
 from micro_projects.execution.on_screen.acceptance.forms import (
     FaultForm,
     ImpressionForm,
@@ -48,6 +46,9 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.on_screen.acceptance import actions, checklist_actions
+lazy from micro_projects.execution.on_screen.acceptance.actions import HandOver
+lazy from micro_projects.execution.on_screen.acceptance.checklist_actions import Fault
 
 
 @bp.get("/projects/<code>/acceptance")

@@ -12,9 +12,9 @@ from flask_babel import lazy_gettext as _l
 from wtforms import BooleanField, DateField, DecimalField, FieldList, FormField, IntegerField, StringField
 from wtforms.validators import NumberRange, Optional
 
-from micro_projects.execution.on_screen.contracts.template import PlannedMilestone, Terms
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.forms import Form, MoneyField, at_most, required
+lazy from micro_projects.execution.on_screen.contracts.template import PlannedMilestone, Terms
 
 ROWS = 12
 """The number of milestone rows in the form."""

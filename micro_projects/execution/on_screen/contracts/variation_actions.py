@@ -13,23 +13,12 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
-from micro_projects.execution.money.funds import project_actions
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.year.queries import find_available
 from micro_projects.execution.on_screen.contracts.models import Variation
-from micro_projects.execution.on_screen.contracts.queries import find_unallocated_for, on_notice_elsewhere
 from micro_projects.execution.on_screen.milestones.models import Milestone
-from micro_projects.execution.on_screen.payments.conditions import payable
 from micro_projects.execution.on_screen.settlement.queries import is_accepted
-from micro_projects.execution.project import (
-    award_queries,
-    parties,
-    procedure_actions,
-    queries,
-    refusals,
-    rules,
-    task_actions,
-)
+from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, task_actions
 from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosure_actions import disclose, is_latest_notice, post
 from micro_projects.execution.project.machine import LAPSES, VARIATION
@@ -44,6 +33,13 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.execution.money.funds import project_actions
+lazy from micro_projects.execution.on_screen.contracts.queries import (
+    find_unallocated_for,
+    on_notice_elsewhere,
+)
+lazy from micro_projects.execution.on_screen.payments.conditions import payable
+lazy from micro_projects.execution.project import procedure_actions
 
 PROPOSED = N_(
     "项目%(code)s“%(title)s”提出第%(number)d号变更：金额变化%(amount)s，期限变化%(days)d天。理由：%(reason)s"

@@ -8,11 +8,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.on_screen.contracts import actions as contract_actions
-from micro_projects.execution.on_screen.contracts import pause_actions, printing, template
-from micro_projects.execution.on_screen.contracts import queries as contract_queries
 from micro_projects.execution.on_screen.contracts.form import ContractForm
-from micro_projects.execution.on_screen.contracts.queries import ContractBasis
 from micro_projects.execution.on_screen.services_and_goods.rules import has_light_contract
 from micro_projects.execution.project import actions, award_queries, parties, queries, refusals
 from micro_projects.execution.project.actions import get_contract_rules
@@ -29,6 +25,10 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
 from micro_projects.web.pdf import documents
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.on_screen.contracts import actions as contract_actions
+lazy from micro_projects.execution.on_screen.contracts import pause_actions, printing, template
+lazy from micro_projects.execution.on_screen.contracts import queries as contract_queries
+lazy from micro_projects.execution.on_screen.contracts.queries import ContractBasis
 
 FARTHEST = timedelta(days=5 * 366)
 """The furthest contract date allowed; a later one is a mistyped year under which work would never be late."""

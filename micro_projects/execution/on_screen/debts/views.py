@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.on_screen.debts import actions, queries, rules
+from micro_projects.execution.on_screen.debts import queries, rules
 from micro_projects.execution.on_screen.debts.forms import WriteOffDecisionForm, WriteOffForm
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project import refusals
@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
+lazy from micro_projects.execution.on_screen.debts import actions
 
 
 def _describe_debt(debt: rules.Debt) -> str:

@@ -10,13 +10,8 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.activities import delivery_record
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.on_screen.milestones import actions, evidence_actions
 from micro_projects.execution.on_screen.milestones import queries as milestone_queries
 from micro_projects.execution.on_screen.services_and_goods.forms import MAX_ROWS, DeliverLines
-from micro_projects.execution.on_screen.services_and_goods.sign_in_sheets import (
-    attach_sheets,
-    require_not_sheet,
-)
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import DeliverMilestone, EvidenceForm
@@ -29,6 +24,11 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.preview import REMOVAL_IS_FINAL, ask_first
 from micro_projects.web.transactions import begin_create, begin_write
+lazy from micro_projects.execution.on_screen.milestones import actions, evidence_actions
+lazy from micro_projects.execution.on_screen.services_and_goods.sign_in_sheets import (
+    attach_sheets,
+    require_not_sheet,
+)
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/deliver", methods=["GET", "POST"])

@@ -18,8 +18,8 @@ from micro_projects.community.places.map_drawing import Dot
 from micro_projects.execution import pages
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.on_screen.contracts import variation_actions
-from micro_projects.execution.on_screen.milestones import actions, timeline
 from micro_projects.execution.on_screen.milestones import queries as milestone_queries
+from micro_projects.execution.on_screen.milestones import timeline
 from micro_projects.execution.on_screen.milestones.models import Milestone
 from micro_projects.execution.on_screen.milestones.queries import AttachedFile, list_entered_later
 from micro_projects.execution.project import page_queries, queries, real_days, refusals, rules
@@ -39,6 +39,7 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.on_screen.milestones import actions
 
 
 @bp.get("/projects/<code>/plan")

@@ -9,7 +9,6 @@ from wtforms import SelectChoice
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.on_screen.payments import queries as payment_queries
-from micro_projects.execution.on_screen.payments import reversal_actions
 from micro_projects.execution.on_screen.payments.rules import causes
 from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.execution.project import queries, refusals
@@ -18,6 +17,7 @@ from micro_projects.execution.project.forms import Confirm, Reason, Reverse
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
+lazy from micro_projects.execution.on_screen.payments import reversal_actions
 
 
 @bp.route("/projects/<code>/payments/<int:number>/reverse", methods=["GET", "POST"])

@@ -16,18 +16,13 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import second_person
 from micro_projects.execution import hookspecs as execution_hookspecs
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.money.budget_codes import queries as budget_code_queries
-from micro_projects.execution.money.invoices import queries as invoice_queries
 from micro_projects.execution.money.invoices.contents import load_contents
 from micro_projects.execution.money.invoices.forms import RequestPayment
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.debts.warnings import warn_of_debts
-from micro_projects.execution.on_screen.payments import actions
-from micro_projects.execution.on_screen.payments import conditions as payment_conditions
 from micro_projects.execution.on_screen.payments import queries as payment_queries
 from micro_projects.execution.on_screen.payments import rules as payment_rules
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
-from micro_projects.execution.on_screen.payments.signer_queries import load_signers
 from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.execution.on_screen.sending import rules as sending_rules
 from micro_projects.execution.on_screen.sending.forms import ReleaseForm
@@ -59,6 +54,11 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
+lazy from micro_projects.execution.money.budget_codes import queries as budget_code_queries
+lazy from micro_projects.execution.money.invoices import queries as invoice_queries
+lazy from micro_projects.execution.on_screen.payments import actions
+lazy from micro_projects.execution.on_screen.payments import conditions as payment_conditions
+lazy from micro_projects.execution.on_screen.payments.signer_queries import load_signers
 
 
 @bp.get("/projects/<code>/payments")

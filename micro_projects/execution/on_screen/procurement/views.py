@@ -17,14 +17,7 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contractors import queries as contractor_queries
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.money.funds.queries import sum_overspent
-from micro_projects.execution.on_screen.procurement import (
-    actions,
-    award_actions,
-    opening_actions,
-    pages,
-    rescope_actions,
-    rules,
-)
+from micro_projects.execution.on_screen.procurement import actions, opening_actions, rescope_actions, rules
 from micro_projects.execution.on_screen.procurement import queries as procurement_queries
 from micro_projects.execution.on_screen.procurement.award_options import load_award_choices
 from micro_projects.execution.on_screen.procurement.models import Procurement, Quotation
@@ -47,6 +40,7 @@ from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import BACK, SEEN, ask_first, label_preview
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.on_screen.procurement import award_actions, pages
 
 
 @bp.get("/projects/<code>/procurement")

@@ -8,7 +8,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.on_screen.procurement import pages, queries, withdrawal_actions
+from micro_projects.execution.on_screen.procurement import queries
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.form_handling import handle_project_form
@@ -16,6 +16,7 @@ from micro_projects.execution.project.forms import DecideWithdrawal, Reason
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
+lazy from micro_projects.execution.on_screen.procurement import pages, withdrawal_actions
 
 bp.add_app_template_global(queries.list_withdrawals)
 

@@ -13,8 +13,6 @@ from wtforms import DateField
 from micro_projects.community.files.rules import READERS
 from micro_projects.disclosure.departures.queries import list_departures
 from micro_projects.execution.blueprint import bp
-from micro_projects.execution.money.invoices.queries import find_paying_bodies
-from micro_projects.execution.money.invoices.rules import check_buyer
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.purchases import queries, rules
 from micro_projects.execution.on_screen.purchases.payee_queries import get_payee
@@ -30,6 +28,8 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.forms import Form, required
 from micro_projects.web.optimistic_lock import guard_edit, record_values
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.money.invoices.queries import find_paying_bodies
+lazy from micro_projects.execution.money.invoices.rules import check_buyer
 
 
 class AnnounceDate(Form):

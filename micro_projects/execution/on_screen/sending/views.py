@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.money.funds.pledges import queries as pledge_queries
 from micro_projects.execution.on_screen.debts.warnings import warn_of_debts
-from micro_projects.execution.on_screen.sending import actions, queries, refund_actions
+from micro_projects.execution.on_screen.sending import queries
 from micro_projects.execution.on_screen.sending.forms import SendingForm
 from micro_projects.execution.on_screen.sending.rules import SendingDetails
 from micro_projects.execution.project import queries as project_queries
@@ -28,6 +28,7 @@ from micro_projects.web.optimistic_lock import (
     require_unchanged,
 )
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.on_screen.sending import actions, refund_actions
 
 
 @bp.route("/projects/<code>/payments/<int:number>/sent", methods=["GET", "POST"])

@@ -11,11 +11,9 @@ from micro_projects.community.audit_trail.actions import apply_transition
 from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.places import queries as place_queries
 from micro_projects.disclosure.notices import actions as notice_actions
-from micro_projects.execution.money.funds import project_actions
 from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.on_screen.contracts.models import Contract
-from micro_projects.execution.on_screen.payments.conditions import unrequested_amount
-from micro_projects.execution.on_screen.settlement import claims, reply_actions, rules
+from micro_projects.execution.on_screen.settlement import claims, rules
 from micro_projects.execution.on_screen.settlement import queries as settlement_queries
 from micro_projects.execution.on_screen.settlement.claims import earned, owed
 from micro_projects.execution.on_screen.settlement.models import Settlement, SettlementDraft
@@ -34,6 +32,9 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
+lazy from micro_projects.execution.money.funds import project_actions
+lazy from micro_projects.execution.on_screen.payments.conditions import unrequested_amount
+lazy from micro_projects.execution.on_screen.settlement import reply_actions
 
 DRAFTED = N_(
     "项目%(code)s“%(title)s”验收公示期满，开始决算：应付承接单位%(due)s，已付%(paid)s。承接单位可以在%(at)s前核对。"

@@ -10,9 +10,8 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.money.funds import rules as funds_rules
-from micro_projects.execution.on_screen.settlement import claims, forms, reply_actions, rules
+from micro_projects.execution.on_screen.settlement import claims, forms, rules
 from micro_projects.execution.on_screen.settlement import queries as settlement_queries
-from micro_projects.execution.on_screen.settlement.page import account_of
 from micro_projects.execution.project import page_queries, parties, queries
 from micro_projects.execution.project.form_handling import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import Confirm
@@ -23,6 +22,8 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.forms import between
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.on_screen.settlement import reply_actions
+lazy from micro_projects.execution.on_screen.settlement.page import account_of
 
 
 @bp.get("/projects/<code>/account")

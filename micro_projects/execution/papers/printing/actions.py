@@ -8,9 +8,9 @@ from hashlib import sha256
 from micro_projects.community.audit_trail.actions import write_audit_entry
 from micro_projects.community.places.models import Place
 from micro_projects.execution.papers import actions as paper_actions
-from micro_projects.execution.papers import pile_actions, pile_queries, sheets
+from micro_projects.execution.papers import sheets
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.printing import queries, rules
+from micro_projects.execution.papers.printing import rules
 from micro_projects.execution.papers.printing.models import FormTemplate
 from micro_projects.execution.papers.refusals import NOT_APPLYING
 from micro_projects.execution.papers.sheet_models import PrintedSheet, ScannedPage
@@ -20,6 +20,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
+lazy from micro_projects.execution.papers import pile_actions, pile_queries
+lazy from micro_projects.execution.papers.printing import queries
 
 
 def save_for_printing(by: Actor, project: Project, paper: Paper, particulars: str, now: datetime) -> None:

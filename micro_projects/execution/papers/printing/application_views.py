@@ -10,8 +10,7 @@ from markupsafe import Markup
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.papers import refusals
-from micro_projects.execution.papers.printing import actions, descriptions, queries, rules
-from micro_projects.execution.papers.printing.downloads import send_form
+from micro_projects.execution.papers.printing import actions, rules
 from micro_projects.execution.papers.printing.forms import ApplicationForm
 from micro_projects.execution.project.hook_queries import of_proposal
 from micro_projects.kernel.actor import Actor
@@ -23,6 +22,8 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import guard_edit, record_values
+lazy from micro_projects.execution.papers.printing import descriptions, queries
+lazy from micro_projects.execution.papers.printing.downloads import send_form
 
 
 @bp.route("/proposals/<code>/application", methods=["GET", "POST"])

@@ -19,17 +19,7 @@ from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.facts import to_fact
 from micro_projects.execution.papers.forms import HANDWRITTEN
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.printing import (
-    actions,
-    cleaning,
-    contents,
-    descriptions,
-    placeholders,
-    queries,
-    rules,
-)
-from micro_projects.execution.papers.printing.downloads import send_form, send_word
-from micro_projects.execution.papers.printing.filling import Template
+from micro_projects.execution.papers.printing import actions, rules
 from micro_projects.execution.papers.printing.forms import ParticularsForm, TemplateForm
 from micro_projects.execution.papers.queries import list_unconfirmed
 from micro_projects.execution.project import queries as project_queries
@@ -43,6 +33,15 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import CHANGED
 from micro_projects.web.preview import ask_first
+lazy from micro_projects.execution.papers.printing import (
+    cleaning,
+    contents,
+    descriptions,
+    placeholders,
+    queries,
+)
+lazy from micro_projects.execution.papers.printing.downloads import send_form, send_word
+lazy from micro_projects.execution.papers.printing.filling import Template
 
 _FORM = f"/projects/<code>/papers/forms/<any({', '.join(rules.FORMS)}):kind>"
 _TEMPLATE = f"/c/<place>/form-templates/<any({', '.join(rules.TEMPLATES)}):kind>"

@@ -15,7 +15,6 @@ from micro_projects.execution.facts.case import find_last_retention_end
 from micro_projects.execution.facts.queries import load_standing
 from micro_projects.execution.on_screen.debts import queries as debt_queries
 from micro_projects.execution.on_screen.debts.rules import Debt
-from micro_projects.execution.on_screen.payments import advance_actions
 from micro_projects.execution.on_screen.payments import queries as payment_queries
 from micro_projects.execution.on_screen.settlement import actions as settlement_actions
 from micro_projects.execution.on_screen.settlement import claims
@@ -23,14 +22,11 @@ from micro_projects.execution.on_screen.settlement import forms as settlement_fo
 from micro_projects.execution.on_screen.settlement import queries as settlement_queries
 from micro_projects.execution.on_screen.settlement import rules as settlement_rules
 from micro_projects.execution.on_screen.settlement.models import Termination
-from micro_projects.execution.on_screen.settlement.page import account_of, describe_conditions
 from micro_projects.execution.project import hook_queries, page_queries, parties, queries
 from micro_projects.execution.project.actions import get_ruleset, get_warranty_months
 from micro_projects.execution.project.form_handling import handle_project_form, with_optimistic_lock
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.termination import replacement_actions, termination_actions
-from micro_projects.execution.project.warranty import actions
 from micro_projects.execution.project.warranty import queries as warranty_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
@@ -39,6 +35,10 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import add_warning, label_preview
+lazy from micro_projects.execution.on_screen.payments import advance_actions
+lazy from micro_projects.execution.on_screen.settlement.page import account_of, describe_conditions
+lazy from micro_projects.execution.project.termination import replacement_actions, termination_actions
+lazy from micro_projects.execution.project.warranty import actions
 
 
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])

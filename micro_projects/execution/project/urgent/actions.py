@@ -9,12 +9,11 @@ from micro_projects.community.inbox import actions as inbox
 from micro_projects.community.people import queries as people_queries
 from micro_projects.execution.activities.project_changes import cancel_coming_activities
 from micro_projects.execution.on_screen.settlement.models import Termination
-from micro_projects.execution.project import hook_queries, overdue_actions, parties, queries, task_actions
+from micro_projects.execution.project import hook_queries, parties, queries, task_actions
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
-from micro_projects.execution.project.termination import termination_actions
 from micro_projects.execution.project.urgent import rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
@@ -22,6 +21,8 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.execution.project import overdue_actions
+lazy from micro_projects.execution.project.termination import termination_actions
 
 STOP_WORK = N_(
     "应急项目%(code)s“%(title)s”叫停：%(reason)s不再继续施工；已经做完的请尽快登记，核实以后照付。"

@@ -9,8 +9,8 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.extensions import db
-from micro_projects.supervision.audits.exceptions.queries import load_exceptions
-from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
+lazy from micro_projects.supervision.audits.exceptions.queries import load_exceptions
+lazy from micro_projects.supervision.audits.exceptions.rows import ExceptionRecord
 
 
 def render_contractor_exceptions(contractor_id: int) -> Markup:

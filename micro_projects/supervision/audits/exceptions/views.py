@@ -8,13 +8,13 @@ from flask import render_template, request
 from flask.typing import ResponseReturnValue
 
 from micro_projects.supervision.audits.blueprint import bp
-from micro_projects.supervision.audits.exceptions import queries
-from micro_projects.supervision.audits.exceptions.rows import KINDS
 from micro_projects.supervision.audits.flags.lead_views import read_selection
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
+lazy from micro_projects.supervision.audits.exceptions import queries
+lazy from micro_projects.supervision.audits.exceptions.rows import KINDS
 
 
 @bp.get("/audit/exceptions")

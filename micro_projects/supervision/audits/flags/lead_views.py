@@ -13,19 +13,20 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
 from micro_projects.supervision.audits.blueprint import bp
-from micro_projects.supervision.audits.flags import audit_trail_queries, catalogue, examination_actions
-from micro_projects.supervision.audits.flags.examination_queries import load_notes
+from micro_projects.supervision.audits.flags import audit_trail_queries, examination_actions
 from micro_projects.supervision.audits.flags.forms import ExaminationForm, ScopeForm
-from micro_projects.supervision.audits.flags.peers.catalogue import ROLES, TOPICS
 from micro_projects.supervision.audits.flags.period import Period
-from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead, load_last_leads, load_leads
-from micro_projects.supervision.audits.queue.queries import load_directory
-from micro_projects.supervision.audits.queue.ranking import rank_cases
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+lazy from micro_projects.supervision.audits.flags import catalogue
+lazy from micro_projects.supervision.audits.flags.examination_queries import load_notes
+lazy from micro_projects.supervision.audits.flags.peers.catalogue import ROLES, TOPICS
+lazy from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead, load_last_leads, load_leads
+lazy from micro_projects.supervision.audits.queue.queries import load_directory
+lazy from micro_projects.supervision.audits.queue.ranking import rank_cases
 
 CHANGED = Refusal("flag_changed", N_("该疑点已变化或已不存在。"), N_("请返回审计工作台查看最新数据。"), 404)
 

@@ -20,14 +20,14 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.supervision.audits.flags.earlier_rules import (
+from micro_projects.supervision.audits.flags.scope import within
+lazy from micro_projects.supervision.audits.flags.earlier_rules import (
     Rewind,
     Undone,
     keep_earlier_leads,
     list_rewinds,
 )
-from micro_projects.supervision.audits.flags.limit_rules import LimitSplit, Part, find_split
-from micro_projects.supervision.audits.flags.scope import within
+lazy from micro_projects.supervision.audits.flags.limit_rules import LimitSplit, Part, find_split
 
 _ENDED = sorted(set(MACHINE.finals) - {"approved"})
 

@@ -14,9 +14,9 @@ from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.flags.examination_actions import record_remark
 from micro_projects.supervision.audits.flags.forms import ReasonForm
 from micro_projects.supervision.audits.flags.procedure.approval_views import list_approval_leads
-from micro_projects.supervision.audits.flags.row_keys import compute_key
 from micro_projects.supervision.audits.flags.spending.review import list_spending_leads
 from micro_projects.web.context import get_actor
+lazy from micro_projects.supervision.audits.flags.row_keys import compute_key
 
 _NO_REASON = Refusal(
     "lead_reason_missing",

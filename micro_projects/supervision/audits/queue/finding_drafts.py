@@ -17,19 +17,19 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
-from micro_projects.supervision.audits.flags.check import LOW
 from micro_projects.supervision.audits.flags.examination_actions import record_examination
 from micro_projects.supervision.audits.flags.examination_models import FlagExamination
 from micro_projects.supervision.audits.flags.lead_views import CHANGED, read_selection
-from micro_projects.supervision.audits.flags.spending.catalogue import SpendingLead
-from micro_projects.supervision.audits.flags.spending.rows import Expense
-from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead, load_leads
 from micro_projects.supervision.oversight.findings.models import Finding
 from micro_projects.supervision.oversight.findings.queries import contractor_person
 from micro_projects.supervision.oversight.hookspecs import FindingDraft
 from micro_projects.web.access import may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.formatting import day
+lazy from micro_projects.supervision.audits.flags.check import LOW
+lazy from micro_projects.supervision.audits.flags.spending.catalogue import SpendingLead
+lazy from micro_projects.supervision.audits.flags.spending.rows import Expense
+lazy from micro_projects.supervision.audits.queue.leads import CHECKS, QueuedLead, load_leads
 
 
 def draft_finding(subject: SubjectRow) -> FindingDraft | None:

@@ -16,13 +16,13 @@ from micro_projects.supervision.audits.flags.examination_actions import record_r
 from micro_projects.supervision.audits.flags.forms import ExaminationForm
 from micro_projects.supervision.audits.flags.lead_views import CHANGED
 from micro_projects.supervision.audits.flags.period import ALL_TIME
-from micro_projects.supervision.audits.queue.leads import load_last_leads
-from micro_projects.supervision.audits.queue.queries import load_directory
-from micro_projects.supervision.audits.queue.referrals import refer_leads
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
+lazy from micro_projects.supervision.audits.queue.leads import load_last_leads
+lazy from micro_projects.supervision.audits.queue.queries import load_directory
+lazy from micro_projects.supervision.audits.queue.referrals import refer_leads
 
 
 @bp.route("/audit/referred", methods=["GET", "POST"])

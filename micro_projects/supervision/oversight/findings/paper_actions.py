@@ -20,15 +20,15 @@ from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.disputes import list_versions, select_disputed
 from micro_projects.execution.papers.facts import STANDS
 from micro_projects.execution.papers.models import Paper
-from micro_projects.execution.papers.outcome_actions import disclose_outcomes
 from micro_projects.execution.papers.queries import list_papers
 from micro_projects.execution.project.disclosure_actions import disclose
 from micro_projects.execution.project.queries import by_id
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.oversight.findings.actions import raise_finding
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.execution.papers.outcome_actions import disclose_outcomes
+lazy from micro_projects.supervision.oversight.findings.actions import raise_finding
 
 _UPHELD = N_("项目%(code)s的第%(number)d号单据经核实，记录有误。")
 _BY_MEMBERS = {

@@ -8,13 +8,13 @@ from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression, func, s
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.facts.recovery_queries import select_for_finding
 from micro_projects.execution.hookspecs import Unrecovered
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.payments.models import PAYEE_CODE, PaymentRequest, Recovery
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.supervision.oversight.findings.models import Finding
+lazy from micro_projects.execution.facts.recovery_queries import select_for_finding
 
 _STANDS = (Finding.state != "closed") | (Finding.answers > 0)
 

@@ -16,8 +16,6 @@ from micro_projects.community.files.queries import by_ids
 from micro_projects.community.inbox import hookspecs as inbox_hookspecs
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as place_queries
-from micro_projects.execution.facts.recovery_queries import sum_by_finding, sum_for_finding
-from micro_projects.execution.on_screen.payments import recovery_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.parties import CLERKS
 from micro_projects.kernel.money import ZERO, Money
@@ -26,19 +24,13 @@ from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.findings import (
-    actions,
-    addressees,
-    recovery_actions,
-    review_queries,
-)
+from micro_projects.supervision.oversight.findings import addressees, review_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.hookspecs import FindingDraft
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.outside import queries as outside_queries
-from micro_projects.supervision.oversight.outside import rectification_actions
 from micro_projects.supervision.oversight.outside.forms import VerdictForm
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
@@ -48,6 +40,10 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
+lazy from micro_projects.execution.facts.recovery_queries import sum_by_finding, sum_for_finding
+lazy from micro_projects.execution.on_screen.payments import recovery_queries
+lazy from micro_projects.supervision.oversight.findings import actions, recovery_actions
+lazy from micro_projects.supervision.oversight.outside import rectification_actions
 
 
 @bp.app_template_filter()

@@ -13,9 +13,10 @@ from micro_projects.kernel.next_steps import Link
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings.models import Finding
-from micro_projects.supervision.oversight.outside import actions, queries, rectification_actions, rules
+from micro_projects.supervision.oversight.outside import queries, rules
 from micro_projects.supervision.oversight.outside.models import OutsideInspection
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.supervision.oversight.outside import actions, rectification_actions
 
 _LABEL = N_("上级检查%(code)s")
 

@@ -14,7 +14,6 @@ from micro_projects.community.files.uploads import prepare
 from micro_projects.execution.papers.forms import ScansField
 from micro_projects.execution.project.models import Project
 from micro_projects.supervision.oversight.outside import rules
-from micro_projects.supervision.oversight.outside.actions import InspectionCopy
 from micro_projects.web.forms import (
     Form,
     RealDayField,
@@ -23,6 +22,7 @@ from micro_projects.web.forms import (
     require_choice,
     required,
 )
+lazy from micro_projects.supervision.oversight.outside.actions import InspectionCopy
 
 
 class InspectionForm(Form):

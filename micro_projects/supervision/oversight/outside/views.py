@@ -15,7 +15,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.outside import actions, forms, queries, rules
+from micro_projects.supervision.oversight.outside import forms, queries, rules
 from micro_projects.supervision.oversight.outside.models import OutsideInspection
 from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -25,6 +25,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
+lazy from micro_projects.supervision.oversight.outside import actions
 
 _OFFERED_YEARS = 3
 """How many of the latest budget years have their projects on the form. A project's page offers an older one."""

@@ -10,7 +10,6 @@ from flask.typing import ResponseReturnValue
 from flask_wtf.csrf import generate_csrf
 
 from micro_projects.community.people.queries import vault
-from micro_projects.execution.on_screen.milestones import actions as milestone_actions
 from micro_projects.execution.on_screen.milestones import queries as milestone_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.form_handling import attach_project_file
@@ -19,14 +18,15 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight import hookspecs as oversight_hookspecs
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.phone import queries, tasks
-from micro_projects.supervision.oversight.phone.submissions import Ids, for_phone, handle_submission
 from micro_projects.supervision.oversight.visits import actions as visit_actions
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import NOT_FOUND
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
+lazy from micro_projects.execution.on_screen.milestones import actions as milestone_actions
+lazy from micro_projects.supervision.oversight.phone import queries, tasks
+lazy from micro_projects.supervision.oversight.phone.submissions import Ids, for_phone, handle_submission
 
 SCRIPTS = (
     "away",

@@ -18,12 +18,12 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import queries, rules
-from micro_projects.supervision.oversight.supervisors.supervision_actions import related
 from micro_projects.supervision.oversight.visits.models import Inspection, InspectionItem, InspectionPhoto
 from micro_projects.supervision.oversight.visits.update_rules import Progress, check_progress
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.supervision.oversight.supervisors.supervision_actions import related
 
 VISITED = N_(
     "居民监督员到项目%(code)s“%(title)s”现场查看：%(seen)d项看过，%(wrong)d项不符合，照片%(photos)d张。"

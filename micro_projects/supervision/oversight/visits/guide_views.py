@@ -14,7 +14,7 @@ from micro_projects.execution.project.announce_actions import uses_receipts
 from micro_projects.execution.project.models import Project
 from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.visits import guide_texts, report_actions, report_queries
+from micro_projects.supervision.oversight.visits import guide_texts
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -23,6 +23,7 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.supervision.oversight.visits import report_actions, report_queries
 
 ASKED = ("worker", "officer")
 """The staff roles listed, with full names, as a supervisor's contacts."""

@@ -11,12 +11,12 @@ from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
 from micro_projects.db.expressions import inline_literal
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.money.bank.accounts import encryption
 from micro_projects.execution.money.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.on_screen.payments.models import PaymentRequest
 from micro_projects.execution.on_screen.settlement.models import RepairOrder
 from micro_projects.extensions import db
+lazy from micro_projects.execution.money.bank.accounts import encryption
 
 
 def usable(account: Any, payee: Any) -> ColumnElement[bool]:

@@ -8,9 +8,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.money.bank import queries, refusals
-from micro_projects.execution.money.bank.accounts import actions, rejection_page
 from micro_projects.execution.money.bank.accounts import queries as account_queries
-from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import handle_bank_form
 from micro_projects.execution.money.bank.forms import Account, ContributorCallBackForm
@@ -20,6 +18,8 @@ from micro_projects.execution.money.funds.pledges.models import Pledge
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor
+lazy from micro_projects.execution.money.bank.accounts import actions, rejection_page
+lazy from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
 
 
 def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:

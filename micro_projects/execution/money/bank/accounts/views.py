@@ -11,20 +11,20 @@ from flask_babel import gettext as _
 from micro_projects.execution.contractors.conflict_queries import require_untied
 from micro_projects.execution.contractors.models import Contractor
 from micro_projects.execution.money.bank import queries, refusals
-from micro_projects.execution.money.bank.accounts import actions, rejection_page
 from micro_projects.execution.money.bank.accounts import queries as account_queries
-from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import get_permitted_place, handle_bank_form
 from micro_projects.execution.money.bank.forms import Account, ContractorCallBackForm
 from micro_projects.execution.money.bank.rules import PAYEE_ACCOUNT_STATES
-from micro_projects.execution.on_screen.purchases.seller_queries import is_named_by_claim
 from micro_projects.execution.project import award_queries
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.optimistic_lock import guard_edit, record_values
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.money.bank.accounts import actions, rejection_page
+lazy from micro_projects.execution.money.bank.accounts.encryption import AccountDetails
+lazy from micro_projects.execution.on_screen.purchases.seller_queries import is_named_by_claim
 
 
 def _read_account_details(form: Account) -> AccountDetails:

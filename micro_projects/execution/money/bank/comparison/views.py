@@ -12,10 +12,6 @@ from flask.typing import ResponseReturnValue
 from micro_projects.community.people import pending_files
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.money.bank.blueprint import bp
-from micro_projects.execution.money.bank.comparison import actions, queries
-from micro_projects.execution.money.bank.comparison.list_columns import PAYMENT_LIST
-from micro_projects.execution.money.bank.comparison.list_questions import MOST_SINGLY, build_questions
-from micro_projects.execution.money.bank.comparison.list_reading import check_lines, read_list
 from micro_projects.execution.money.bank.form_handling import get_permitted_place
 from micro_projects.execution.money.bank.forms import PaymentListForm
 from micro_projects.execution.money.bank.statements.views import MOST_FAULTS
@@ -29,6 +25,10 @@ from micro_projects.web.import_choices import read_column_choices
 from micro_projects.web.import_feedback import format_faults, note
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.preview import publish
+lazy from micro_projects.execution.money.bank.comparison import actions, queries
+lazy from micro_projects.execution.money.bank.comparison.list_columns import PAYMENT_LIST
+lazy from micro_projects.execution.money.bank.comparison.list_questions import MOST_SINGLY, build_questions
+lazy from micro_projects.execution.money.bank.comparison.list_reading import check_lines, read_list
 
 
 @bp.route("/c/<place>/<int:year>/batches/compare", methods=["GET", "POST"])

@@ -10,10 +10,6 @@ from micro_projects.community.places import queries as place_queries
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.execution.money.bank import refusals, rules
 from micro_projects.execution.money.bank.blueprint import bp
-from micro_projects.execution.money.bank.differences import queries
-from micro_projects.execution.money.bank.differences.rules import sums, total
-from micro_projects.execution.money.bank.orders import payment_queries, receipt_actions
-from micro_projects.execution.money.bank.statements.line_display import ACTS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as project_queries
 from micro_projects.execution.project.machine import PAYMENT_KINDS
@@ -27,6 +23,10 @@ from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.money.bank.differences import queries
+lazy from micro_projects.execution.money.bank.differences.rules import sums, total
+lazy from micro_projects.execution.money.bank.orders import payment_queries, receipt_actions
+lazy from micro_projects.execution.money.bank.statements.line_display import ACTS
 
 MOST = 50
 """The maximum number of differences of each kind listed. Totals include all of them."""

@@ -15,12 +15,9 @@ from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.execution.contractors.conflict_queries import require_untied_from_payees
 from micro_projects.execution.money.bank import notifications, queries, refusals, rules
-from micro_projects.execution.money.bank.accounts import encryption
 from micro_projects.execution.money.bank.models import OrderedPayment, PayingAccount, PaymentOrder
-from micro_projects.execution.money.bank.orders import double_payment_queries
 from micro_projects.execution.money.bank.orders.files import Order, Party, Transfer
 from micro_projects.execution.money.bank.rules import ORDER
-from micro_projects.execution.on_screen.sending import actions as sending_actions
 from micro_projects.execution.on_screen.sending import queries as sending_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -32,6 +29,9 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.optimistic_lock import CHANGED, hash_version
+lazy from micro_projects.execution.money.bank.accounts import encryption
+lazy from micro_projects.execution.money.bank.orders import double_payment_queries
+lazy from micro_projects.execution.on_screen.sending import actions as sending_actions
 
 
 def make_order(

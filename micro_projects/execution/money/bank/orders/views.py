@@ -12,11 +12,11 @@ from flask_babel import gettext as _
 from flask_babel import pgettext
 from wtforms.fields import SelectChoice
 
-from micro_projects.execution.money.bank import queries, refusals, rules, task_queries
+from micro_projects.execution.money.bank import queries, refusals, rules
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import get_permitted_place, handle_bank_form
 from micro_projects.execution.money.bank.forms import ChoosePayments, NotPaid, Reason
-from micro_projects.execution.money.bank.orders import actions, double_payment_queries, xlsx_template
+from micro_projects.execution.money.bank.orders import actions
 from micro_projects.execution.money.bank.orders.files import as_csv, as_xlsx, as_xml
 from micro_projects.execution.money.bank.queries import UnorderedPayment
 from micro_projects.execution.money.bank.statements import queries as statement_queries
@@ -33,6 +33,8 @@ from micro_projects.web.formatting import get_place_name
 from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.paging import after_id, page
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.money.bank import task_queries
+lazy from micro_projects.execution.money.bank.orders import double_payment_queries, xlsx_template
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),

@@ -16,8 +16,6 @@ from micro_projects.execution.money.bank import rules
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import get_permitted_place
 from micro_projects.execution.money.bank.forms import ExplainTogether, FindLinesForm
-from micro_projects.execution.money.bank.statements import explain_actions, explain_queries, review_queries
-from micro_projects.execution.money.bank.statements.explain_queries import UnrelatedLine
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -26,6 +24,12 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day, money
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.money.bank.statements import (
+    explain_actions,
+    explain_queries,
+    review_queries,
+)
+lazy from micro_projects.execution.money.bank.statements.explain_queries import UnrelatedLine
 
 
 @bp.route("/c/<place>/bank/lines/explain", methods=["GET", "POST"])

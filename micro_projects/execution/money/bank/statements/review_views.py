@@ -14,9 +14,7 @@ from micro_projects.execution.money.bank import rules
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import get_permitted_place
 from micro_projects.execution.money.bank.forms import ReviewExplanations
-from micro_projects.execution.money.bank.statements import line_display, review_actions, review_queries
 from micro_projects.execution.money.bank.statements.models import BankReview
-from micro_projects.execution.money.bank.statements.review_queries import PendingReview
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -26,6 +24,8 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day, money
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.money.bank.statements import line_display, review_actions, review_queries
+lazy from micro_projects.execution.money.bank.statements.review_queries import PendingReview
 
 
 @bp.route("/c/<place>/bank/reviews", methods=["GET", "POST"])

@@ -17,18 +17,7 @@ from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import get_permitted_place, handle_bank_form
 from micro_projects.execution.money.bank.forms import Reason, ReconcileLineForm, Upload
 from micro_projects.execution.money.bank.models import PayingAccount
-from micro_projects.execution.money.bank.orders import double_payment_queries
-from micro_projects.execution.money.bank.statements import (
-    actions,
-    line_display,
-    match_actions,
-    returned_payment_queries,
-    review_queries,
-    upload_parsing,
-)
 from micro_projects.execution.money.bank.statements import queries as statement_queries
-from micro_projects.execution.money.bank.statements.columns import SAMPLE, STATEMENT
-from micro_projects.execution.money.bank.statements.rules import ParseResult
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import allow, may
@@ -43,6 +32,17 @@ from micro_projects.web.import_questions import ColumnQuestions, build_column_qu
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.transactions import begin_write
+lazy from micro_projects.execution.money.bank.orders import double_payment_queries
+lazy from micro_projects.execution.money.bank.statements import (
+    actions,
+    line_display,
+    match_actions,
+    returned_payment_queries,
+    review_queries,
+    upload_parsing,
+)
+lazy from micro_projects.execution.money.bank.statements.columns import SAMPLE, STATEMENT
+lazy from micro_projects.execution.money.bank.statements.rules import ParseResult
 
 MOST_FAULTS = 100
 """The maximum number of invalid rows listed. Any invalid row rejects the whole file."""

@@ -7,23 +7,23 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.money.bank.blueprint import bp
 from micro_projects.execution.money.bank.form_handling import get_permitted_place
-from micro_projects.execution.money.bank.vouchers import invoice_register as voucher_invoice_register
-from micro_projects.execution.money.bank.vouchers import queries, rules
-from micro_projects.execution.money.bank.vouchers.pages import (
-    MOST,
-    instants,
-    requested_date_range,
-    send_table,
-)
-from micro_projects.execution.money.budget_codes import queries as budget_code_queries
-from micro_projects.execution.money.budget_codes.rules import NOT_CODED
-from micro_projects.execution.money.invoices import queries as invoice_queries
 from micro_projects.execution.project.machine import PAYMENT_STATES
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor
+lazy from micro_projects.execution.money.bank.vouchers import invoice_register as voucher_invoice_register
+lazy from micro_projects.execution.money.bank.vouchers import queries, rules
+lazy from micro_projects.execution.money.bank.vouchers.pages import (
+    MOST,
+    instants,
+    requested_date_range,
+    send_table,
+)
+lazy from micro_projects.execution.money.budget_codes import queries as budget_code_queries
+lazy from micro_projects.execution.money.budget_codes.rules import NOT_CODED
+lazy from micro_projects.execution.money.invoices import queries as invoice_queries
 
 
 @bp.get("/c/<place>/bank/vouchers")

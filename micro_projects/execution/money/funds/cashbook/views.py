@@ -5,7 +5,6 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.execution.money.funds.blueprint import bp
-from micro_projects.execution.money.funds.cashbook.display import CashbookSheet
 from micro_projects.execution.money.funds.form_handling import build_year_breadcrumbs
 from micro_projects.execution.money.funds.instalments.queries import list_instalments
 from micro_projects.web import formatting
@@ -13,6 +12,7 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
+lazy from micro_projects.execution.money.funds.cashbook.display import CashbookSheet
 
 
 @bp.get("/c/<place>/<int:year>/cashbook")

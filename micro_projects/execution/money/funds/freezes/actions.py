@@ -14,7 +14,6 @@ from micro_projects.execution.money.funds import actions, notifications, real_da
 from micro_projects.execution.money.funds.freezes import queries
 from micro_projects.execution.money.funds.freezes import rules as freeze_rules
 from micro_projects.execution.money.funds.freezes.models import MoneyFreeze
-from micro_projects.execution.papers import booking
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.real_day import check_real_day
@@ -23,6 +22,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds import queries as round_queries
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
+lazy from micro_projects.execution.papers import booking
 
 FROZEN = {
     ("cycle", "court"): N_(

@@ -18,7 +18,6 @@ from micro_projects.execution.money.funds.blueprint import bp
 from micro_projects.execution.money.funds.correctable_days import MoneyDay
 from micro_projects.execution.money.funds.form_handling import build_breadcrumbs, handle_funds_form
 from micro_projects.execution.money.funds.forms import ReversalReasonForm
-from micro_projects.execution.money.funds.income_reversals import actions, queries, rules
 from micro_projects.execution.money.funds.rules import ACT_WORDS
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
@@ -28,6 +27,7 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
+lazy from micro_projects.execution.money.funds.income_reversals import actions, queries, rules
 
 
 @bp.get("/c/<place>/<cycle:year>/money/strikes")

@@ -18,7 +18,7 @@ from micro_projects.execution.money.funds import queries as funds_queries
 from micro_projects.execution.money.funds.blueprint import bp
 from micro_projects.execution.money.funds.form_handling import handle_funds_form
 from micro_projects.execution.money.funds.forms import AgreePledge, EndPledge, RecordContribution
-from micro_projects.execution.money.funds.pledges import actions, queries
+from micro_projects.execution.money.funds.pledges import queries
 from micro_projects.execution.money.funds.pledges.rules import PARTIES
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
@@ -26,6 +26,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import label_preview
+lazy from micro_projects.execution.money.funds.pledges import actions
 
 
 @bp.get("/projects/<code>/sources")

@@ -17,7 +17,7 @@ from micro_projects.execution.money.funds import rules
 from micro_projects.execution.money.funds.blueprint import bp
 from micro_projects.execution.money.funds.figures import LABELS, SENDING
 from micro_projects.execution.money.funds.form_handling import build_breadcrumbs
-from micro_projects.execution.money.funds.statement import page_queries, total_queries
+from micro_projects.execution.money.funds.statement import total_queries
 from micro_projects.execution.money.funds.statement.calculation import Statement
 from micro_projects.execution.money.funds.statement.summaries import (
     came_in,
@@ -35,6 +35,7 @@ from micro_projects.web.context import now
 from micro_projects.web.formatting import day
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
+lazy from micro_projects.execution.money.funds.statement import page_queries
 
 INCOMPLETE = N_("此前公开的决算遗漏了部分批次或欠款，待街道专员或财务更正。此处数据按全部批次的账簿计算。")
 

@@ -21,7 +21,7 @@ from micro_projects.execution.money.funds.form_handling import (
 )
 from micro_projects.execution.money.funds.forms import RecordCut, RecordGift, RecordTopUp
 from micro_projects.execution.money.funds.pledges import queries as pledge_queries
-from micro_projects.execution.money.funds.top_ups import actions, cut_queries, queries, rules
+from micro_projects.execution.money.funds.top_ups import queries, rules
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
@@ -30,6 +30,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.preview import DECLINE_IS_FINAL, add_warning, publish
+lazy from micro_projects.execution.money.funds.top_ups import actions, cut_queries
 
 
 @bp.route("/c/<place>/<cycle:year>/money/top-ups/new", methods=["GET", "POST"])

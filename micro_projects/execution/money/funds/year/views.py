@@ -17,7 +17,7 @@ from micro_projects.execution.money.funds.forms import RecordReturn
 from micro_projects.execution.money.funds.instalments.queries import sum_received
 from micro_projects.execution.money.funds.statement import closing_actions
 from micro_projects.execution.money.funds.statement.total_queries import load_totals
-from micro_projects.execution.money.funds.year import obstacle_queries, open_items, queries, return_actions
+from micro_projects.execution.money.funds.year import open_items, queries
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web import context
@@ -28,6 +28,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import translate_message
 from micro_projects.web.preview import publish
+lazy from micro_projects.execution.money.funds.year import obstacle_queries, return_actions
 
 
 @bp.get("/c/<place>/<int:year>/batches")

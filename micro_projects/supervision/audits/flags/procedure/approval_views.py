@@ -9,14 +9,14 @@ from micro_projects.disclosure.objections.rules import STATES
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import cycle_of
 from micro_projects.supervision.audits.blueprint import bp
-from micro_projects.supervision.audits.flags.catalogue import CHECKS as OTHER_CHECKS
 from micro_projects.supervision.audits.flags.limit_queries import list_splits
-from micro_projects.supervision.audits.flags.procedure.catalogue import CHECKS, find_procedure_leads
-from micro_projects.supervision.audits.flags.procedure.queries import list_objections
-from micro_projects.supervision.audits.flags.queries import find_late_postings, list_notice_postings
-from micro_projects.supervision.audits.flags.row_keys import list_codes
-from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
 from micro_projects.web.context import get_actor, now
+lazy from micro_projects.supervision.audits.flags.catalogue import CHECKS as OTHER_CHECKS
+lazy from micro_projects.supervision.audits.flags.procedure.catalogue import CHECKS, find_procedure_leads
+lazy from micro_projects.supervision.audits.flags.procedure.queries import list_objections
+lazy from micro_projects.supervision.audits.flags.queries import find_late_postings, list_notice_postings
+lazy from micro_projects.supervision.audits.flags.row_keys import list_codes
+lazy from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
 
 
 @bp.app_template_global()

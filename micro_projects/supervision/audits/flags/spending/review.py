@@ -13,8 +13,6 @@ from sqlalchemy import exists, select
 
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.execution.contractors.models import Contractor
-from micro_projects.execution.money.invoices.queries import find_paying_bodies
-from micro_projects.execution.money.invoices.rules import check_buyer
 from micro_projects.execution.on_screen.contracts.models import Contract
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.description_queries import apply_description
@@ -24,25 +22,27 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import redacted_text
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.supervision.audits.flags import queries as flag_queries
-from micro_projects.supervision.audits.flags.catalogue import CHECKS, apply_project_rules
-from micro_projects.supervision.audits.flags.contracts.catalogue import find_leads as find_contract_leads
-from micro_projects.supervision.audits.flags.contracts.queries import load_dealings
-from micro_projects.supervision.audits.flags.contracts.rows import Dealings
-from micro_projects.supervision.audits.flags.deviation_rules import group_by
-from micro_projects.supervision.audits.flags.earlier_queries import load_history
-from micro_projects.supervision.audits.flags.money_queries import load_financial_rows
-from micro_projects.supervision.audits.flags.paper_leads import find_repeated_papers
-from micro_projects.supervision.audits.flags.paper_queries import load_paper_works
-from micro_projects.supervision.audits.flags.peers.catalogue import find_leads as find_peer_leads
-from micro_projects.supervision.audits.flags.peers.queries import load_nearby_records
-from micro_projects.supervision.audits.flags.row_keys import list_own_codes
 from micro_projects.supervision.audits.flags.scope import within
-from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
-from micro_projects.supervision.audits.flags.spending.catalogue import find_leads
-from micro_projects.supervision.audits.flags.spending.queries import load_spending
-from micro_projects.supervision.audits.flags.spending.rows import Expense, Spending
 from micro_projects.web.context import now
+lazy from micro_projects.execution.money.invoices.queries import find_paying_bodies
+lazy from micro_projects.execution.money.invoices.rules import check_buyer
+lazy from micro_projects.supervision.audits.flags import queries as flag_queries
+lazy from micro_projects.supervision.audits.flags.catalogue import CHECKS, apply_project_rules
+lazy from micro_projects.supervision.audits.flags.contracts.catalogue import find_leads as find_contract_leads
+lazy from micro_projects.supervision.audits.flags.contracts.queries import load_dealings
+lazy from micro_projects.supervision.audits.flags.contracts.rows import Dealings
+lazy from micro_projects.supervision.audits.flags.deviation_rules import group_by
+lazy from micro_projects.supervision.audits.flags.earlier_queries import load_history
+lazy from micro_projects.supervision.audits.flags.money_queries import load_financial_rows
+lazy from micro_projects.supervision.audits.flags.paper_leads import find_repeated_papers
+lazy from micro_projects.supervision.audits.flags.paper_queries import load_paper_works
+lazy from micro_projects.supervision.audits.flags.peers.catalogue import find_leads as find_peer_leads
+lazy from micro_projects.supervision.audits.flags.peers.queries import load_nearby_records
+lazy from micro_projects.supervision.audits.flags.row_keys import list_own_codes
+lazy from micro_projects.supervision.audits.flags.shown_leads import ShownLead, word_lead
+lazy from micro_projects.supervision.audits.flags.spending.catalogue import find_leads
+lazy from micro_projects.supervision.audits.flags.spending.queries import load_spending
+lazy from micro_projects.supervision.audits.flags.spending.rows import Expense, Spending
 
 REVIEWERS = frozenset({"worker", "officer", "district", "finance", "affairs", "auditor"})
 _CONFIRMERS = frozenset({"moderator", "committee"})
