@@ -1,4 +1,4 @@
-"""Reads that only tests need."""
+"""Small reads that several tests need and the application does not."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from flask import current_app
 from sqlalchemy import func, select
 
 from micro_projects.community.audit_trail.models import DueWork
+from micro_projects.community.files import decoder_sandbox, exif
 from micro_projects.community.files.storage_backends import Folder
 from micro_projects.community.inbox.models import Notification
 from micro_projects.community.next_steps.collector import collect_steps
@@ -17,12 +18,36 @@ from micro_projects.community.next_steps.rules import is_task_of
 from micro_projects.community.next_steps.scope import Scope
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
+from micro_projects.deliberation.discussion.opinions import price_rows
+from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.viewpoints.models import Statement
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject
 from micro_projects.execution.money.bank.statements.queries import BankRow, undecided_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.next_steps import NextStep
 from micro_projects.portal.task_queries import list_own_places
+from micro_projects.tables.workbook import pasted
+
+
+def read_exif(photo):
+    return exif.parse_tags(decoder_sandbox.decode_photo(photo).exif)
+
+
+def read_items(typed):
+    """Parse pasted price lines; return the items and the numbers of the invalid lines."""
+    found = price_rows.read_prices(pasted(typed))
+    return [row.cells["row"] for row in found.rows], [fault.line for fault in found.faults]
+
+
+def may_advance(proposal):
+    return opinion_queries.blocked(proposal) is None and not opinion_queries.held(proposal)
+
+
+def get_statement(conversation_id, number):
+    """Return a statement even if it is hidden."""
+    query = db.select(Statement).filter_by(conversation_id=conversation_id, number=number)
+    return db.session.scalars(query).one()
 
 
 def list_latest_entries(path: str, limit: int) -> Sequence[LogEntry]:
