@@ -27,6 +27,7 @@ from support.integrity_checks import findings
 from support.plain_sql import sql
 from support.task_lists import find_task_lines
 from support.terms import takes_office
+from support.upgrades import run_upgrade_steps
 
 pytestmark = pytest.mark.founded
 
@@ -103,6 +104,7 @@ def test_provider_that_worked_on_paper_finishes_on_papers_and_is_never_overdue(w
         award_queries.contractor(credit(1)).on_paper = True
     with pytest.raises(Stuck, match="403"):
         forms.open("worker1", "/milestones/2/deliver")
+    run_upgrade_steps()
     works.pass_days(70)
     assert not queries.list_overdue_tasks(works.project.id, works.now)
     assert find_task_lines(works.as_("worker1"), works.now, "project.enter_papers")
