@@ -9,6 +9,7 @@ It needs `make setup-test`, Chromium and, for the table and the dossier, LibreOf
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -178,7 +179,8 @@ def choose_pages(dossier: pypdfium2.PdfDocument) -> list[pypdfium2.PdfPage]:
     sizes = {sheet: found[0].get_px_size() for sheet, found in images.items() if len(found) == 1}
     signed = [sheet for sheet, (width, height) in sizes.items() if height > width]
     photos = max(images, key=lambda sheet: len(images[sheet]))
-    return [dossier[0], dossier[1], signed[0], dossier[len(dossier) // 2], signed[-1], photos]
+    notice = next(sheet for sheet in images if re.search("关于.+公示", sheet.get_textpage().get_text_range()))
+    return [dossier[0], dossier[1], signed[0], notice, signed[-1], photos]
 
 
 def take_dossier(page: Page, client: httpx.Client) -> None:
