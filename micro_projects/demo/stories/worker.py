@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from typing import Any
 from urllib.parse import urlsplit
 
 from flask import request, session, url_for
@@ -86,12 +87,13 @@ def _describe_results(project: Project) -> Step:
         return Step(6, _TOTAL, sentence, dossier_url, N_("查看项目档案"), [owed])
     year = db.session.get_one(Cycle, project.cycle_id).year
     # Early in a month the page would choose the last one, which lacks the visitor's account.
-    area, month = {"place": LIANHUA.code, "year": year}, f"{now().astimezone(ZONE):%Y-%m}"
-    tables_url = url_for("reports.list_tables", **area, month=month)
+    month = f"{now().astimezone(ZONE):%Y-%m}"
+    filing: dict[str, Any] = {"place": LIANHUA.code, "year": year, "month": month}
+    tables_url = url_for("reports.list_tables", **filing)
     if (table := find_table()) and _has_seen(_TABLE_SEEN, tables_url):
         sentence = N_("街道自己的 Excel 表已经填好，您刚办结的雨棚也在其中。下载即可上报。")
         offers = [
-            (N_("下载填好的表"), url_for("reports.download_table", **area, table_id=table.id, month=month)),
+            (N_("下载填好的表"), url_for("reports.download_table", **filing, table_id=table.id)),
             (N_("下载空表，试试自己上传"), url_for("demo.download_blank_table")),
         ]
         return Step(8, _TOTAL, sentence, tables_url, "", offers)
