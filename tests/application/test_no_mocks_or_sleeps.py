@@ -42,6 +42,8 @@ ALLOWED_PATCHES = {
     # these leave the signed log as earlier releases did, which editing its rows afterwards would break:
     # a masked copy without its entry
     "disclosure/redactions/test_masked_downloads.py": {"db.session.info[shown_parts.REFRESHED]"},
+    # a mask that missed the corrections of its post
+    "supervision/oversight/test_outside_inspections.py": {"sources.get_correction_kinds"},
     # the real class with an earlier format version, which only earlier releases put in a bundle
     "verification/evidence/test_untampered_bundles.py": {"export.Dataset"},
     # compares one site's policy in both wordings, though a real installation never changes its kind

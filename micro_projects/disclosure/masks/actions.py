@@ -50,7 +50,7 @@ def hide(cause: str, row: Base, place_id: int, now: datetime, *, held: bool = Fa
 
 
 def upgrade_mask(mask: Mask, now: datetime) -> None:
-    """Apply a mask of release 1.2.0 again, which extends it to what is rendered from the log."""
+    """Apply an earlier release's mask again, which extends it to the copies that that release overlooked."""
     _restore_text(mask)
     _apply_and_disclose(mask, now)
 

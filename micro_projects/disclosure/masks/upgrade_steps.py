@@ -6,6 +6,7 @@ from datetime import datetime
 
 from sqlalchemy import select
 
+from micro_projects.db.text_copies import get_correction_kinds
 from micro_projects.disclosure.masks import (
     actions,
     deadlines,
@@ -61,7 +62,18 @@ def _sign_copies(_key: str, now: datetime) -> None:
         log_entries.disclose_copies(keys, now)
 
 
+def _list_correctable_masks() -> list[str]:
+    """Releases up to 2.0.0 left a hidden post readable in the history of its corrections."""
+    masks = db.session.scalars(select(Mask).where(Mask.placeholder == HIDDEN, Mask.phrases.is_(None)))
+    return [str(mask.id) for mask in masks if get_correction_kinds(mask.table_name)]
+
+
+def _mask_corrections(key: str, now: datetime) -> None:
+    actions.upgrade_mask(db.session.get_one(Mask, int(key)), now)
+
+
 STEPS = (
     UpgradeStep("mask.upgrade", _upgrade_masks, _list_areas_with_old_masks),
     UpgradeStep("mask.sign_copies", _sign_copies, lambda: ["all"]),
+    UpgradeStep("mask.reach_corrections", _mask_corrections, _list_correctable_masks),
 )

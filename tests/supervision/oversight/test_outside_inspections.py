@@ -12,6 +12,7 @@ from builders.pictures import PDF
 from builders.visitors import Visits
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.masks import actions as mask_actions
+from micro_projects.disclosure.masks import sources
 from micro_projects.extensions import db
 from micro_projects.reports.dossier.inspections import describe_inspections
 from micro_projects.supervision.oversight.findings.models import Finding
@@ -19,6 +20,7 @@ from micro_projects.supervision.oversight.outside import queries
 from micro_projects.web.formatting import ZONE, day
 from micro_projects.web.transactions import begin_write
 from support.integrity_checks import findings
+from support.upgrades import run_upgrade_steps
 
 pytestmark = [pytest.mark.integration, pytest.mark.founded]
 
@@ -150,8 +152,12 @@ def test_a_mistyped_notice_is_corrected_and_withdrawn_with_a_second_person(works
     assert not findings()
 
 
-@pytest.mark.parametrize("result", ["remarks", "rectify"])
-def test_hiding_reaches_both_wordings_of_a_corrected_inspection(works, visits, result):
+@pytest.mark.parametrize(
+    ("result", "is_earlier_release"), [("remarks", False), ("rectify", False), ("rectify", True)]
+)
+def test_hiding_reaches_both_wordings_of_a_corrected_inspection(
+    works, visits, monkeypatch, result, is_earlier_release
+):
     url = enter(works, visits, result=result, text="老刘私分了三箱物资", projects=works.project.id)
     visits.presses("finance", url, "/confirm")
     history = f"/corrections/{works.code}"
@@ -160,10 +166,15 @@ def test_hiding_reaches_both_wordings_of_a_corrected_inspection(works, visits, r
     visits.sends("finance", f"{history}/1", choice="confirm")
     assert visits.opens("", history).text.count("老刘私分") == 2
 
-    with begin_write() as now:
+    with monkeypatch.context() as patch, begin_write() as now:
+        if is_earlier_release:
+            patch.setattr(sources, "get_correction_kinds", lambda _table: ())
         inspection = queries.get_inspection("FT-LH-J1").inspection
         post = db.session.scalar(select(Finding)) or inspection
         mask_actions.hide("test", post, inspection.place_id, now)
+    if is_earlier_release:
+        assert "老刘私分" in visits.opens("", history).text
+        run_upgrade_steps()
     assert [path for path in (history, url) if "老刘私分" in visits.opens("", path).text] == []
     assert not any("老刘私分".encode() in part.shown_body for part in db.session.scalars(select(ContentPart)))
     assert find_stored("老刘私分") == {"content_part.body"}
