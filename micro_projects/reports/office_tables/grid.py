@@ -45,6 +45,10 @@ class Grid:
         return max((row for row, _column in (*self.texts, *self.formulas, *self.framed)), default=0)
 
     @cached_property
+    def merged_rows(self) -> set[int]:
+        return {row for row, _column in self._areas}
+
+    @cached_property
     def _areas(self) -> dict[Position, Area]:
         return {
             (row, column): area

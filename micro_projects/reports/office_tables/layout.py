@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from itertools import pairwise
 
 from micro_projects.kernel.refusal import N_
@@ -107,8 +108,15 @@ def list_plain_rows(grid: Grid, layout: Layout, columns: range) -> list[int]:
 
 def list_spans(grid: Grid, row: int, columns: range) -> tuple[range, ...]:
     """Return the columns that each of a row's cells covers."""
+    if row not in grid.merged_rows:
+        return _list_single_spans(columns)
     areas = (grid.get_area(row, column) for column in columns)
     return tuple(dict.fromkeys(range(area.left, area.right + 1) for area in areas))
+
+
+@lru_cache(maxsize=16)
+def _list_single_spans(columns: range) -> tuple[range, ...]:
+    return tuple(range(column, column + 1) for column in columns)
 
 
 def squeeze(text: str) -> str:
@@ -186,11 +194,11 @@ def _find_body(grid: Grid, heading: range, columns: range) -> Layout | None:
 def _list_ruled_or_filled(grid: Grid, first: int, columns: range) -> Iterator[int]:
     """Yield the rows below the heading that look like a part of the list."""
     for row in range(first, grid.last_row + 1):
-        texts = [squeeze(text) for column, text in grid.rows.get(row, {}).items() if column in columns]
-        is_record = bool(texts and _NUMBER.fullmatch(texts[0]))
+        texts = [text for column, text in grid.rows.get(row, {}).items() if column in columns]
+        is_record = bool(texts and _NUMBER.fullmatch(squeeze(texts[0])))
         if _name_summary(grid, row, columns):
             yield row
-        elif is_record or not (texts and _FOOTER.match(texts[0])):
+        elif is_record or not (texts and _FOOTER.match(squeeze(texts[0]))):
             is_ruled = sum((row, column) in grid.framed for column in columns) * 2 > len(columns)
             is_divided = len(list_spans(grid, row, columns)) >= _FEWEST_COLUMNS
             has_formula = any((row, column) in grid.formulas for column in columns)

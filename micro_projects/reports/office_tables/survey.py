@@ -121,9 +121,15 @@ class Survey:
             for width, span in zip(widths, spans, strict=True)
         ]
 
-    def list_values(self, column: int) -> list[str]:
-        values = (self.grid.texts.get((row, column), "").strip() for row in self.plain_rows)
-        return [value for value in dict.fromkeys(values) if value]
+    def list_values(self, column: int, most: int = _MOST_WORDS) -> list[str]:
+        """Return a column's first distinct values."""
+        values: list[str] = []
+        for row in self.plain_rows:
+            if (value := self.grid.texts.get((row, column), "").strip()) and value not in values:
+                values.append(value)
+            if len(values) == most:
+                break
+        return values
 
     @cached_property
     def columns(self) -> list[Column]:

@@ -9,10 +9,12 @@ import pytest
 from builders.office_tables import make_blank, make_table, read_case
 from micro_projects.kernel.refusal import Refused
 from micro_projects.reports.office_tables import formulas, meanings, texts
+from micro_projects.reports.office_tables.grid import Grid
 from micro_projects.reports.office_tables.layout import Layout
 from micro_projects.reports.office_tables.opening import open_workbook
 from micro_projects.reports.office_tables.surroundings import Surroundings
 from micro_projects.reports.office_tables.survey import Survey, find_list
+from support.work_counter import count_calls
 
 pytestmark = pytest.mark.fast
 
@@ -254,3 +256,14 @@ def test_a_rows_own_arithmetic_is_computed_as_a_spreadsheet_would(formula, resul
 )
 def test_no_other_formula_is_kept(formula):
     assert formulas.generalise(formula, 5) == ""
+
+
+def test_a_long_list_is_surveyed_without_looking_up_each_cells_merge():
+    rows = ([row, f"{row // 3}栋扶手", *range(18)] for row in range(1, 101))
+    headings = "序号|项目名称|" + "|".join(f"备注{number}" for number in range(18))
+    opened = open_workbook(make_table("项目进度表", headings, *rows))
+    with count_calls() as calls:
+        found = Survey(opened, *find_list(opened))
+        assert len(found.plain_rows) == 100
+    assert calls[Grid.get_area.__code__] < 100 * 20
+    assert found.list_values(2, 2) == ["0栋扶手", "1栋扶手"]

@@ -372,7 +372,7 @@ def as_text(cell: Value) -> str:
     if isinstance(cell, date):
         return cell.isoformat()[:10]
     typed = text.clean_line(str(cell)).lstrip("'")
-    quoted = re.fullmatch(r'="?([^"]*)"?', typed)
+    quoted = re.fullmatch(r'="?([^"]*)"?', typed) if typed.startswith("=") else None
     return quoted[1] if quoted else typed
 
 
