@@ -23,6 +23,7 @@ from pages import application, list_rebuild_statements
 from roll import people
 from sqlalchemy import select, text
 
+from machine import progress
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import blind_index, blind_index_rules, import_actions, importer
 from micro_projects.community.places import queries as place_queries
@@ -70,12 +71,14 @@ class Size:
 
 def fill(databases: Databases, folder: Path, home: Path, size: Size) -> Flask:
     """The application over a district of that size, its database and files in `home`."""
+    progress("simulating a year through the pages, which takes minutes")
     past = year.url(databases, "sqlite", folder, home).removeprefix("sqlite:///")
     open_ = ballot.url(databases, "sqlite", folder, home).removeprefix("sqlite:///")
     shutil.copyfile(open_, home / DATABASE)
     with without_triggers(home) as connection:
         backdate_roles_and_roll(connection, past)
     app = application(f"sqlite:///{home / DATABASE}", home, ballot.current_time(folder))
+    progress("filling the first community")
     with app_session(app):
         import_roll(size)
         while tick(app):
@@ -90,6 +93,7 @@ def fill(databases: Databases, folder: Path, home: Path, size: Size) -> Flask:
         add_past_years(connection, past, size)
         copy_communities(connection, home, size, search_terms)
         link_copied_files(connection, home)
+    progress("running the scheduler and signing the log")
     with app_session(app):
         for copy in {round_.code for round_ in queries.in_states("open")} - {ballot.ROUND}:
             shutil.copy(keys.path(ballot.ROUND), keys.path(copy))
@@ -256,6 +260,8 @@ def copy_communities(connection: sqlite3.Connection, home: Path, size: Size, wor
     connection.executescript(STAYS)
     copier = Copier(connection)
     for number in range(1, size.communities):
+        if number % 10 == 0:
+            progress(f"copying community {number} of {size.communities}")
         more = number * YEAR * (size.years + 1)
         code = f"FT-{number:02d}"
         copier.copy(Copy("model", number, more, {COMMUNITY: code}))

@@ -44,6 +44,7 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
     baseline = 0.0
     reports = [f"/reports/QH/2025{suffix}" for suffix in (*PAGES, *EXPORTS)]
     for url in ("/", f"/c/{COMMUNITY}", *reports):
+        progress(f"timing {url}")
         few = min(fetch(url.replace("/QH/", f"/{COMMUNITY}/"))[0] for _ in range(2))
         runs = [fetch(url) for _ in range(1 if "." in url else 7)]
         cpu = statistics.median(seconds for _, seconds in runs)

@@ -23,6 +23,7 @@ from time import perf_counter, strftime
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "benchmarks"
 PARTS = (
+    "bookkeeping_sites",
     "checkouts",
     "copying",
     "everyday",
@@ -51,6 +52,7 @@ WHOLE = "*district.py 100,"
 BY_NAME = (
     "audit",
     "board",
+    "bookkeeping",
     "first_page",
     "large_acts_postgresql",
     "memory_cap",
