@@ -25,7 +25,7 @@ import pypdfium2
 from check_demo import check, check_workers_story, find_free_port, submit, wait_until_ready
 from lxml import html
 from PIL import Image, ImageOps
-from playwright.sync_api import Page, sync_playwright
+lazy from playwright.sync_api import Page, sync_playwright
 
 ROOT = Path(__file__).resolve().parent.parent
 SUFFIXES = {"en": ".png", "zh": ".zh-CN.png"}

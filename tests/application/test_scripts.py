@@ -20,6 +20,7 @@ COMMANDS = {
     "environment.py": (1, "run|test|docs"),  # only its usage: installing needs the network
     "migration.py add_nothing": (1, "No migration was written"),
     "page_vocabulary.py": (0, "entries appended"),
+    "pictures.py no_such_name": (1, "home resident"),  # only its usage: it needs a browser and LibreOffice
     "snapshot.py check": (0, ""),
     "translations.py missing": (0, ""),
     "bench.py no_such_name": (2, "Unknown benchmark: no_such_name"),
