@@ -16,7 +16,13 @@ class AcyclicModules(Contract):
 
     def check(self, graph: ImportGraph, verbose: bool) -> ContractCheck:
         """Look for a cycle."""
-        importers = {module: graph.find_modules_that_directly_import(module) for module in graph.modules}
+        importers = {module: set(graph.find_modules_that_directly_import(module)) for module in graph.modules}
+        for module in graph.modules:
+            # Reaching into a package from outside also runs the imports of its `__init__.py`.
+            package = module
+            while package := package.rpartition(".")[0]:
+                outsiders = {name for name in importers[module] if not f"{name}.".startswith(f"{package}.")}
+                importers.setdefault(package, set()).update(outsiders)
         try:
             TopologicalSorter(importers).prepare()
         except CycleError as error:

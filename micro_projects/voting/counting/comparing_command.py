@@ -16,8 +16,8 @@ from micro_projects.voting.counting.figures import grouped, json_number
 from micro_projects.voting.counting.file_count import budget_of, read_declared_rules, read_file
 from micro_projects.voting.counting.messages.comparing import describe_difference, headline, rule_name
 from micro_projects.voting.counting.messages.formatter import Formatter
-from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Number
+from micro_projects.voting.counting.round_file import Note
 from micro_projects.voting.counting.tally import REFUSED, TRANSLATE, UNREADABLE, file_bytes
 
 SHARE = 20

@@ -12,10 +12,10 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.voting.counting.explanations.explain import explain
 from micro_projects.voting.counting.explanations.explanation_data import Explanation, as_plain
 from micro_projects.voting.counting.figures import json_number, parse_exact
-from micro_projects.voting.counting.pabulib.problems import Note, note
+from micro_projects.voting.counting.pabulib.problems import note
 from micro_projects.voting.counting.pabulib.reading import differences, read
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.round_file import RoundFile
+from micro_projects.voting.counting.round_file import Note, RoundFile
 from micro_projects.voting.counting.round_json import is_json, read_json
 from micro_projects.voting.counting.rule_types import Rule
 from micro_projects.voting.counting.rules import RULES, Count, count

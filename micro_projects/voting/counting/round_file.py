@@ -2,12 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
 from micro_projects.voting.counting.declared_terms import DeclaredTerms
-from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, RoundData
+
+
+@dataclass(frozen=True, slots=True)
+class Note:
+    """A warning that does not stop the count. `words` is a message id whose placeholders `facts` fills."""
+
+    code: str
+    words: str
+    facts: dict[str, str]
+
+    def say(self, translate: Callable[[str], str] = str) -> str:
+        return translate(self.words) % self.facts
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,8 +22,8 @@ from micro_projects.voting.ballots.list import mentions_grid
 from micro_projects.voting.counting import RoundData, Rule, Ties
 from micro_projects.voting.counting.comparing import Outcome, compare, variants
 from micro_projects.voting.counting.file_count import read_declared_rules, read_file
-from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Number
+from micro_projects.voting.counting.round_file import Note
 from micro_projects.voting.decryption import queries as decryption_queries
 from micro_projects.voting.freezing import terms as freezing_terms
 from micro_projects.voting.results import files as result_files

@@ -8,9 +8,10 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.pabulib import problems
 from micro_projects.voting.counting.pabulib.distinct import distinct_ballots
-from micro_projects.voting.counting.pabulib.problems import Note, note
+from micro_projects.voting.counting.pabulib.problems import note
 from micro_projects.voting.counting.pabulib.table import Row, Table
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, distinct
+from micro_projects.voting.counting.round_file import Note
 
 VOTE_TYPES: dict[str, Form] = {
     "approval": "approval",

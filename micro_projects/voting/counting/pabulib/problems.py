@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass
-
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.voting.counting.round_file import Note
 
 _NEXT_STEP = N_("请改正该处后重新计票，格式说明见 pabulib.org。")
 
@@ -66,18 +64,6 @@ _DIFFERS = N_("项目“%(project)s”公布的 %(column)s 为 %(value)s，重�
 _UNKNOWN_RULE = N_("不支持 META 中的规则“%(rule)s”，已改按 greedy 计票。")
 _NO_RULE = N_("META 未指定规则，按 greedy 计票。")
 _NO_THRESHOLD = N_("META 未指定最低得分（min_project_score_threshold），按 0 计。")
-
-
-@dataclass(frozen=True, slots=True)
-class Note:
-    """A warning that does not stop the count. `words` is a message id whose placeholders `facts` fills."""
-
-    code: str
-    words: str
-    facts: dict[str, str]
-
-    def say(self, translate: Callable[[str], str] = str) -> str:
-        return translate(self.words) % self.facts
 
 
 def note(code: str, **facts: object) -> Note:

@@ -17,10 +17,10 @@ from micro_projects.voting.counting.declared_terms import BAD_TERMS, DeclaredTer
 from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.pabulib import problems
 from micro_projects.voting.counting.pabulib.ballots import VOTE_TYPES, read_ballots
-from micro_projects.voting.counting.pabulib.problems import Note, note
+from micro_projects.voting.counting.pabulib.problems import note
 from micro_projects.voting.counting.pabulib.table import Row, Table, tables
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, in_order
-from micro_projects.voting.counting.round_file import PublishedProject, RoundFile
+from micro_projects.voting.counting.round_file import Note, PublishedProject, RoundFile
 
 _THOUSANDS_SEPARATED = re.compile(r"\d{1,3}(?:,\d{3})+(?:\.\d*)?")
 WITHDRAWN_COST = 999_999_999

@@ -57,7 +57,7 @@ def load_entries(cycle_ids: Select[int]) -> dict[int, list[Entry]]:
     )
     projects, places = {}, {}
     for key, place_id, code, title in db.session.execute(names.where(Project.id.in_(project_ids))):
-        projects[key], places[key] = {"project_code": code, "project_title": title}, place_id
+        projects[key], places[key] = (code, title), place_id
     entries: dict[int, list[Entry]] = defaultdict(list)
     for row, place_id in list_received(cycle_ids):
         typed_on = to_day(row.recorded_at)
@@ -67,7 +67,8 @@ def load_entries(cycle_ids: Select[int]) -> dict[int, list[Entry]]:
     of_projects = (*_list_facts(project_ids), *_list_sent_refunds(project_ids))
     about = (*_list_booked(cycle_ids), *((places[key], key, entry) for key, entry in of_projects))
     for place_id, key, entry in about:
-        entries[place_id].append(entry._replace(**projects.get(key, {})))
+        code, title = projects.get(key, (entry.project_code, entry.project_title))
+        entries[place_id].append(entry._replace(project_code=code, project_title=title))
     return entries
 
 
