@@ -89,9 +89,9 @@ MORE = {
     "api_v1.get_project_progress": 22,  # built from that page
     "oversight.project": 14,  # with the inspections, on screen or on paper
     "oversight.finding": 13,  # with the money recovered, on screen or on paper
-    "projects.prepare_form": 27,  # with the project's facts, for the values that it proposes
+    "projects.prepare_form": 21,  # with the project's facts, for the values that it proposes
     "projects.download_form": 29,  # with the proposal's votes, notices and photographs
-    "projects.papers": 24,  # with the signers to choose from, the marks and what the rules need next
+    "projects.papers": 21,  # with the signers to choose from, the marks and what the rules need next
     "projects.milestone": 17,
     "projects.procurement": 20,  # staff are offered only the steps that are ready
     "funds.money": 15,  # with what was sent
