@@ -32,7 +32,7 @@ LARGEST = BUDGET - SMALL
 REQUEST_SECONDS = 240
 """A request waits no longer, so that it can answer within the 300 seconds for which nginx waits."""
 MOST_REQUESTS = 8
-"""Of a web worker's twelve threads, so many may do or await heavy jobs. The others go on serving pages."""
+"""Of a web worker's twelve or more threads, so many may do or await heavy jobs. The others go on serving pages."""
 MOST_SLOW_REQUESTS = 4
 """Of those, so many may do or await a large job."""
 BUSY = Refusal(
