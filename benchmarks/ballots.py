@@ -1,4 +1,7 @@
-"""Ballots accepted durably over HTTP. Target: 65 % of what a bare endpoint with one durable insert reaches."""
+"""Ballots accepted durably over HTTP. Target: 65 % of what a bare endpoint with one durable insert reaches.
+
+With `--against`, another checkout takes its turns too. Target: 0.8 times the CPU of `abb0929` on SQLite. Needs Linux.
+"""
 
 from __future__ import annotations
 
@@ -11,32 +14,46 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from urllib.parse import urlencode
 
 import httpx
+from checkouts import ROOT, prepare_interpreter
 from flask import Flask, Response, request
+from served import Server, read_cpu, serve, unpack_demo
 from sqlalchemy import text
 
-from machine import durable_write, format_duration, percentile, progress, table
+from machine import Times, durable_write, format_duration, percentile, progress, table
 from micro_projects.db.engine import create_engine
+from micro_projects.demo.snapshot import DATABASE, PASSWORD
 from micro_projects.demo.visitor import Visitor
-from support import ballot, postgres, rundir
+from support import postgres, rundir
 from support.databases import KINDS, Databases
-from support.founded import PASSWORD
-from support.serving import TIMEOUT, ServerProcess
+from support.serving import TIMEOUT
 
+ROUND = "FT-LH-2026B2-R1"
+"""Open in the demo."""
 CLIENTS = 64
 WORKERS = (2, 4)
-TURNS = 3
+TURN_SECONDS = 3
+"""Short, so that a slow minute of the machine meets every server."""
 SECONDS = 30.0
-"""Of ours and as much of the bare endpoint, in turns; another number may be given on the command line."""
+"""Of each server, in turns; another number may be given on the command line."""
 LOGINS = [*(f"resident{n:02d}" for n in range(1, 61)), *(f"council{n:02d}" for n in range(1, 5))]
 FORM = {"Content-Type": "application/x-www-form-urlencoded", "Accept": "text/html"}
 DURABLE = {"fsync": "on", "synchronous_commit": "on", "full_page_writes": "on", "shared_buffers": "128MB"}
+COPY_TO_POSTGRESQL = """
+import sys
+from support import ballot, databases, year
+databases.make_tables(sys.argv[2])
+year.copy(*sys.argv[1:])
+ballot.stamp_newest_migration(sys.argv[2])
+"""
+"""Runs in the checkout whose tables it makes."""
 
 
 def bare() -> Flask:
@@ -65,6 +82,8 @@ class LoadResults:
 
     rates: list[float] = field(default_factory=list)
     waits: list[float] = field(default_factory=list)
+    cpu: list[float] = field(default_factory=list)
+    """The server's CPU seconds per request, in each turn."""
     errors: int = 0
 
     def row(self, name: str) -> list[object]:
@@ -75,6 +94,7 @@ class LoadResults:
             rates,
             *(format_duration(percentile(self.waits, part)) for part in (0.5, 0.95, 0.99)),
             self.errors,
+            Times(tuple(self.cpu), warm_up=1),
         ]
 
 
@@ -82,9 +102,19 @@ Request = tuple[str, str, Mapping[str, str]]
 """Path, body, headers."""
 
 
-def load(address: str, requests: list[Request], course: LoadResults, seconds: float) -> None:
+@dataclass(frozen=True, slots=True)
+class Target:
+    """A running server, and what each client sends to it."""
+
+    name: str
+    address: str
+    read_cpu: Callable[[], float]
+    requests: list[Request]
+
+
+def load(target: Target, course: LoadResults, seconds: float) -> None:
     """Every client posts its own request again and again, on one connection, for `seconds`."""
-    host = address.removeprefix("http://")
+    host, requests, cpu_before = target.address.removeprefix("http://"), target.requests, target.read_cpu()
     start = threading.Barrier(len(requests) + 1)
     waits = []
     errors = [0] * len(requests)
@@ -100,7 +130,7 @@ def load(address: str, requests: list[Request], course: LoadResults, seconds: fl
                 connection.request("POST", path, body, dict(headers))
                 answer = connection.getresponse()
                 answer.read()
-                errors[n] += answer.status not in (200, 303)
+                errors[n] += answer.status != 303
             except OSError, http.client.HTTPException:
                 errors[n] += 1
                 connection.close()
@@ -117,22 +147,23 @@ def load(address: str, requests: list[Request], course: LoadResults, seconds: fl
         thread.join()
     every = [wait for mine in waits for wait in mine]
     course.rates.append(len(every) / (time.perf_counter() - began))
+    course.cpu.append((target.read_cpu() - cpu_before) / len(every))
     course.waits += every
     course.errors += sum(errors)
 
 
-def build_voter_requests(served: ServerProcess) -> list[Request]:
+def build_voter_requests(server: Server) -> list[Request]:
     """Each client's own voter, signed in, with a ballot to cast again and again (see `forget_marks`)."""
     requests: list[Request] = []
-    with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
+    with server.connect() as client:
         for login in LOGINS:
             client.cookies.clear()
             voter = Visitor(client, login).sign_in(PASSWORD)
-            form = voter.get(f"/rounds/{ballot.ROUND}/vote").form("/vote")
+            form = voter.get(f"/rounds/{ROUND}/vote").form("/vote")
             fields = [("csrf_token", str(form.values["csrf_token"]))]
             fields += [("choices", code) for code in form.choices["choices"][:3]]
             cookie = "; ".join(f"{name}={value}" for name, value in client.cookies.items())
-            requests.append((f"/rounds/{ballot.ROUND}/ballot", urlencode(fields), {**FORM, "Cookie": cookie}))
+            requests.append((f"/rounds/{ROUND}/ballot", urlencode(fields), {**FORM, "Cookie": cookie}))
     return requests
 
 
@@ -156,8 +187,8 @@ def forget_marks(url: str) -> None:
 
 
 @contextmanager
-def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
-    """The bare endpoint under gunicorn, with workers and threads as `serve` has them."""
+def bare_server(url: str, workers: int, log: Path) -> Iterator[tuple[str, int]]:
+    """The bare endpoint under gunicorn, with workers and threads as `serve` has them: its address and id."""
     from micro_projects.server.supervisor import THREADS
 
     engine = create_engine(url)
@@ -170,7 +201,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
         "-m",
         "gunicorn",
         f"-w{workers}",
-        f"--threads={THREADS}",
+        f"--threads={THREADS[engine.dialect.name]}",
         "-kgthread",
         f"-b127.0.0.1:{port}",
     ]
@@ -198,46 +229,58 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
                 time.sleep(0.05)
         else:
             raise RuntimeError("the bare endpoint did not start:\n" + log.read_text()[-2000:])
-        yield address
+        yield address, process.pid
     finally:
         process.terminate()
         process.wait(TIMEOUT)
 
 
-def compare(kind: str, workers: int, turn: float, databases: Databases, folder: Path) -> list[list[object]]:
-    """Ours and the bare endpoint by turns, on one database server and one disk."""
-    home = folder / f"home-{kind}-{workers}"
-    progress(f"{kind}, {workers} workers: preparing an open vote")
-    home.mkdir()
-    url = ballot.url(databases, kind, folder, home)
-    environment = {
-        "MICRO_PROJECTS_HOME": str(home),
-        "MICRO_PROJECTS_DATABASE_URL": url,
-        "MICRO_PROJECTS_WORKERS": str(workers),
-        "MICRO_PROJECTS_SECRET_KEY": "a key for a benchmark only, nobody else has it",
-    }
-    served = ServerProcess(environment, folder / f"serve-{kind}.log", ballot.current_time(folder))
-    ours = LoadResults()
-    theirs = LoadResults()
-    served.start()
-    try:
-        with bare_server(databases.bare(kind), workers, folder / f"bare-{kind}.log") as address:
-            progress("signing the voters in")
-            forget_marks(url)
-            cast = build_voter_requests(served)
-            insert: list[Request] = [("/insert", urlencode({"body": body}), FORM) for _, body, _ in cast]
-            load(served.address, cast, LoadResults(), 1)  # warm-up, not counted
-            load(address, insert, LoadResults(), 1)
-            for number in range(1, TURNS + 1):
-                progress(f"turn {number} of {TURNS}")
-                load(served.address, cast, ours, turn)
-                load(address, insert, theirs, turn)
-    finally:
-        served.stop()
-    share = statistics.median(ours.rates) / statistics.median(theirs.rates)
+@contextmanager
+def open_vote(checkout: Path, kind: str, workers: int, databases: Databases) -> Iterator[Target]:
+    """Serve a checkout's demo, with its voters signed in."""
+    progress(f"{checkout.name}, {kind}, {workers} workers: preparing an open vote")
+    with unpack_demo(checkout, databases.folder) as environment:
+        run = partial(subprocess.run, cwd=checkout, env=environment, stdout=sys.stderr, check=True)
+        python = prepare_interpreter(checkout, "test")
+        run([python, "scripts/console.py", "init"])
+        url = f"sqlite:///{Path(environment['MICRO_PROJECTS_HOME'], DATABASE)}"
+        if kind != "sqlite":
+            run([python, "-c", COPY_TO_POSTGRESQL, url, url := databases.bare(kind)])
+        forget_marks(url)
+        with serve(checkout, environment | {"MICRO_PROJECTS_DATABASE_URL": url}, workers) as server:
+            name = "a whole ballot" if checkout == ROOT else f"a ballot in {checkout.name}"
+            yield Target(name, server.address, server.read_cpu, build_voter_requests(server))
+
+
+def compare(
+    checkouts: Sequence[Path], kind: str, workers: int, turns: int, databases: Databases
+) -> list[list[object]]:
+    """The checkouts and the bare endpoint by turns, on one database server and one disk."""
+    with ExitStack() as stack:
+        targets = [
+            stack.enter_context(open_vote(checkout, kind, workers, databases)) for checkout in checkouts
+        ]
+        log = databases.folder / f"bare-{kind}.log"
+        address, pid = stack.enter_context(bare_server(databases.bare(kind), workers, log))
+        inserts: list[Request] = [
+            ("/insert", urlencode({"body": body}), FORM) for _, body, _ in targets[0].requests
+        ]
+        targets.append(Target("bare Flask, one insert", address, partial(read_cpu, pid), inserts))
+        results = [LoadResults() for _ in targets]
+        for target in targets:
+            load(target, LoadResults(), TURN_SECONDS)
+        for number in range(1, turns + 1):
+            progress(f"turn {number} of {turns}")
+            for target, result in zip(targets, results, strict=True):
+                load(target, result, TURN_SECONDS)
+    ours, *_baselines, ceiling = results
     return [
-        [*ours.row(f"{kind}, {workers} workers: a whole ballot"), f"{share:.0%}"],
-        [*theirs.row(f"{kind}, {workers} workers: bare Flask, one insert"), ""],
+        [
+            *result.row(f"{kind}, {workers} workers: {target.name}"),
+            f"{statistics.median(ours.cpu) / statistics.median(result.cpu):.2f} ×",
+            f"{statistics.median(result.rates) / statistics.median(ceiling.rates):.0%}",
+        ]
+        for target, result in zip(targets, results, strict=True)
     ]
 
 
@@ -247,25 +290,29 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("seconds", nargs="?", type=float, default=SECONDS, help="load on each server, in all")
     parser.add_argument("--workers", type=int, nargs="+", default=WORKERS)
+    parser.add_argument("--databases", nargs="+", choices=KINDS, default=KINDS)
+    parser.add_argument("--against", type=Path, metavar="FOLDER")
     options = parser.parse_args()
-    turn = options.seconds / TURNS
+    checkouts = [ROOT, options.against.resolve()] if options.against else [ROOT]
+    turns = max(1, round(options.seconds / TURN_SECONDS))
     folder = rundir.make(on_disk=True)
     try:
-        kinds = [kind for kind in KINDS if kind == "sqlite" or postgres.binaries()]
+        kinds = [kind for kind in options.databases if kind == "sqlite" or postgres.binaries()]
         databases = Databases(folder)
         rows = [
             row
             for kind in kinds
             for workers in options.workers
-            for row in compare(kind, workers, turn, databases, folder)
+            for row in compare(checkouts, kind, workers, turns, databases)
         ]
         print(
-            f"{CLIENTS} clients on the same machine, `serve`'s threads, {TURNS} turns of {turn:.0f} s by turns "
-            f"after a second of warm-up; a durable write where the databases are takes {durable_write(folder)}.\n"
+            f"{CLIENTS} clients on the same machine, `serve`'s threads, {turns} turns of {TURN_SECONDS} s each "
+            f"after a warm-up; a durable write where the databases are takes {durable_write(folder)}.\n"
         )
-        heads = ["what", "requests a second (least / median / most)", "p50", "p95", "p99", "errors", "share"]
+        heads = ["what", "requests a second (least / median / most)", "p50", "p95", "p99", "errors"]
+        heads += ["CPU each", "this checkout's ballot against it", "share of bare Flask"]
         print(table(heads, rows))
-        if len(kinds) < len(KINDS):
+        if len(kinds) < len(options.databases):
             print("\nPostgreSQL is not installed here: not measured.")
     finally:
         rundir.remove(folder)

@@ -36,6 +36,7 @@ PARTS = (
     "machine",
     "page_comparison",
     "page_timer",
+    "served",
     "taking_part",
 )
 """Helper modules in the benchmarks folder that are not benchmarks themselves."""
@@ -53,6 +54,7 @@ BY_NAME = (
     "audit",
     "board",
     "bookkeeping",
+    "clerk",
     "first_page",
     "large_acts_postgresql",
     "memory_cap",
@@ -60,6 +62,7 @@ BY_NAME = (
     "office_work",
     "piles",
     "reports",
+    "start",
     "story",
 )
 """Benchmarks that run only when named."""
