@@ -140,7 +140,7 @@ def _read_codes(picture: Image.Image, pattern: str) -> _Codes:
         codes = [code for code in found if code.valid and re.fullmatch(pattern, code.text)]
         others |= {code.text for code in found if code.valid} - {code.text for code in codes}
         if codes:
-            turns = round(codes[0].orientation / 90) % 4
+            turns = round(codes[0].rotation / 90) % 4
             return _Codes(sorted({code.text for code in codes}), turns, sorted(others), True)
     return _Codes([], 0, sorted(others), is_damaged and not others)
 
