@@ -14,7 +14,6 @@ PACKAGE = ROOT / "micro_projects"
 WITHOUT = {
     "disclosure/corrections/actions.py require_second_person": "itself a guard: who may confirm",
     "disclosure/corrections/actions.py require_unconcerned": "itself a guard: who may confirm",
-    "execution/money/funds/statement/closing_actions.py close_past_years": "by whoever operates the machine",
     "deliberation/council/convening/actions.py may_convene": "a question, for showing the form",
     "deliberation/moderation/review_actions.py may_decide": "a question, for showing the form",
     "deliberation/moderation/review_actions.py find_hiding_bar": "a question, for showing the form",

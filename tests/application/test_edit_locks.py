@@ -160,6 +160,7 @@ def _find_unlocked_edits(app: Flask) -> set[str]:
 
 
 def test_every_editing_form_is_locked_or_exempt_for_a_reason(app: Flask) -> None:
+    code.import_all()
     unlocked = _find_unlocked_edits(app)
     exempt = set(" ".join(EXEMPT.values()).split())
     assert not unlocked - exempt, f"{sorted(unlocked - exempt)}: {ADVICE}"

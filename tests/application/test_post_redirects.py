@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from flask import Flask
 
+from support.code import import_all
 from support.resubmission import LISTED
 
 pytestmark = pytest.mark.fast
@@ -17,6 +18,7 @@ REDIRECTS = {"redirect", "sign_out_and_redirect", "clear_session_and_redirect", 
 
 
 def test_every_post_view_redirects_unless_listed(app: Flask) -> None:
+    import_all()
     posts = {r.endpoint for r in app.url_map.iter_rules() if "POST" in (r.methods or ())}
     posts = {name for name in posts if not name.startswith("api_v1.")}  # JSON, not forms
     stay = {name for name in posts if not redirects(app.view_functions[name], 3, set())}

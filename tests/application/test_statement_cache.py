@@ -17,6 +17,7 @@ from micro_projects.db.types import UtcDateTime
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
+from support.code import import_all
 
 
 def test_cached_statement_is_built_once_and_bound_per_call(inside):
@@ -82,6 +83,7 @@ def test_statement_is_cached_per_path_count_and_keyword_value(inside):
 
 def test_datetime_parameters_of_cached_statements_are_bound_as_utc(inside):
     """A parameter has the type of what it is compared with. Without one, SQLite would get local time for UTC."""
+    import_all()
     code = built_once(select).__code__
     modules = [module for name, module in list(sys.modules.items()) if name.startswith("micro_projects.")]
     functions = {

@@ -13,6 +13,7 @@ from micro_projects.disclosure.corrections.rows import RowRecord
 from micro_projects.disclosure.facts.values import get_format
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
+from support.code import import_all
 from support.valid_rows import checks
 
 pytestmark = pytest.mark.fast
@@ -72,6 +73,7 @@ def test_every_joined_copy_leads_back_to_a_record_and_never_to_itself(app):
 
 
 def test_posts_name_kinds_of_correction_that_rewrite_rows(app):
+    import_all()
     records = [RowRecord]
     for record in records:
         records += record.__subclasses__()

@@ -6,6 +6,7 @@ import ast
 import subprocess
 from collections.abc import Iterator
 from functools import cache
+from importlib import import_module
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -59,3 +60,13 @@ def tracked() -> list[Path]:
     )
     names = listed.stdout.decode().split("\0") if listed.returncode == 0 else []
     return [Path(name) for name in names if name and (ROOT / name).is_file()]
+
+
+@cache
+def import_all() -> None:
+    """Import every module and resolve its lazy imports, for guards that inspect subclasses or globals."""
+    for path in files(".py", under=("micro_projects",)):
+        if path.parts[0] == "micro_projects" and path.stem != "__main__":
+            module = import_module(".".join(path.with_suffix("").parts).removesuffix(".__init__"))
+            for name in list(vars(module)):
+                getattr(module, name)

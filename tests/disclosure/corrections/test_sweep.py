@@ -45,6 +45,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.risk_actions import assess_risk
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
+from support.code import import_all
 from support.walk.walk import walk_after_correction
 
 pytestmark = pytest.mark.integration
@@ -96,6 +97,7 @@ def list_kinds(base=Correctable):
 
 
 def test_every_kind_of_record_is_swept(app):
+    import_all()
     assert (
         list_kinds()
         == ON_SCREEN

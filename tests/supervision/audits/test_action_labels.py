@@ -11,7 +11,7 @@ from flask import Flask
 
 from micro_projects.kernel.audit_labels import AUDIT_LABELS, AUDIT_TOPICS
 from micro_projects.kernel.state_machine import Machine
-from support.code import ROOT, nodes
+from support.code import ROOT, import_all, nodes
 
 ACT = re.compile(r"[a-z_]+\.[a-z_]+")
 
@@ -30,6 +30,7 @@ def find_audited_actions() -> Iterator[str]:
 
 def find_transition_actions() -> Iterator[str]:
     """The acts of every transition table of the application."""
+    import_all()
     ours = [module for name, module in sys.modules.items() if name.startswith("micro_projects.")]
     for found in (value for module in ours for value in vars(module).values()):
         if type(found) is Machine:
