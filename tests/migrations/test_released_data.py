@@ -160,7 +160,7 @@ def survey_answers(home: Path, left: datetime, release: str) -> set[tuple[int, .
         ("1.3.0", {True, False}),
         ("1.4.0", {True, False}),
         ("1.4.0-council", {True, False}),
-        pytest.param("1.5.0-council", {True, False}, marks=pytest.mark.essential),
+        ("1.5.0-council", {True, False}),
         pytest.param("2.0.0", {True, False}, marks=pytest.mark.essential),
         ("2.0.0-council", {True, False}),
     ],
@@ -202,6 +202,7 @@ def test_released_data_survives_upgrade_and_pages_open(
             assert answers == survey_answers
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
         assert set(map(tuple, db.session.execute(gates))) == {(is_gated, is_gated) for is_gated in gated}
+    sign_due(app)  # the upgrade's steps leave their entries to the server's signer
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     starts = COUNCIL_PAGES if release.endswith("-council") else DEMO_PAGES
     opened = Counter(endpoint for endpoint, _ in crawl_pages(app, client, starts))
