@@ -21,5 +21,7 @@ class Step:
     """Labels and URLs of other things to try."""
     simulation: tuple[str, str] | None = None
     """The label and URL of the button that has simulated people do their part."""
+    result: tuple[str, str] | None = None
+    """The label and URL of what a finished story has produced, which is then the main button."""
     state: str = ""
     """The label of a record's state, for a sentence that quotes it."""

@@ -92,11 +92,9 @@ def _describe_results(project: Project) -> Step:
     tables_url = url_for("reports.list_tables", **filing)
     if (table := find_table()) and _has_seen(_TABLE_SEEN, tables_url):
         sentence = N_("街道自己的 Excel 表已经填好，您刚办结的雨棚也在其中。下载即可上报。")
-        offers = [
-            (N_("下载填好的表"), url_for("reports.download_table", **filing, table_id=table.id)),
-            (N_("下载空表，试试自己上传"), url_for("demo.download_blank_table")),
-        ]
-        return Step(8, _TOTAL, sentence, tables_url, "", offers)
+        filled = N_("下载填好的表"), url_for("reports.download_table", **filing, table_id=table.id)
+        blank = N_("下载空表，试试自己上传"), url_for("demo.download_blank_table")
+        return Step(8, _TOTAL, sentence, tables_url, "", [blank], result=filled)
     sentence = N_("申报表、会议纪要、公示、签字单据和照片已合成一份 PDF。街道每月还要一张 Excel 表。")
     pdf = N_("打开档案 PDF"), url_for("reports.export_dossier", code=project.code, scans=1)
     if table:

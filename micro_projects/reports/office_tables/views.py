@@ -43,7 +43,9 @@ def list_tables(place: str, year: int) -> str:
 @allow("reports.download_table")
 def download_table(place: str, year: int, table_id: int) -> Response:
     filing = load_filing(load_permitted_scope(place, year, "reports.download_table"), table_id)
-    name = f"{filing.table.name}-{filing.scope.place.name}{year}-{filing.period.month}.xlsx"
+    month = filing.period.month
+    budget_year = "" if month.startswith(str(year)) else year
+    name = f"{filing.table.name}-{filing.scope.place.name}{budget_year}-{month}.xlsx"
     return send_export(name, lambda: filing.write(now().astimezone(ZONE).date()))
 
 
