@@ -15,6 +15,7 @@ from sqlalchemy import select
 from micro_projects.community.audit_trail.models import SubjectRow
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.models import File
 from micro_projects.community.files.uploads import prepare_photo
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import ROLES
@@ -196,6 +197,9 @@ class Entry:
             spared = {part.kind: part for part in self.parts if part not in used}.values()
             self.parts[:] = [part for part in self.parts if part in used or part in spared]
         return self.add_empty(kind).key
+
+    def list_files(self) -> list[File]:
+        return [file for part in self.parts for file in part.files.values()]
 
     def list_errors(self) -> list[tuple[str, str]]:
         """Return the id of each wrong input, with a message that says which paper it belongs to."""

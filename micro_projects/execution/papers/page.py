@@ -109,6 +109,8 @@ class PapersPage:
         replaced = queries.list_papers(Paper.id.in_({row.replaces_id for row in nearby})) if nearby else []
         people = {key for paper in (*rows, *nearby) for key in (paper.entered_by, paper.confirmed_by)}
         people |= {signer.person_id for paper in (*rows, *nearby) for signer in paper.signers}
+        files = file_queries.by_ids(scan.file_id for paper in (*rows, *nearby) for scan in paper.scans)
+        people |= {file.by_id for file in (*files.values(), *entry.list_files())}
         known, today = entry.known, context.now().astimezone(ZONE).date()
         standing = rules.add_up(known)
         payables = list_payables(standing, today, is_terminated=project.state == "terminated")
@@ -129,7 +131,7 @@ class PapersPage:
             withdrawals={paper.withdraws_id: paper for paper in rows if paper.withdraws_id},
             by_id=self.papers | {paper.id: paper for paper in replaced},
             names=people_queries.names(list(filter(None, people))),
-            files=file_queries.by_ids(scan.file_id for paper in (*rows, *nearby) for scan in paper.scans),
+            files=files,
             advice=advice.advise(project, known, entry.supervisors),
             may_post_update=may(get_actor(), "inspection.post_photo", project.place_id, project.path),
             may_rescope=self._may_rescope(),

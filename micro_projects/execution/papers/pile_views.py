@@ -11,6 +11,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
 from micro_projects.community.files.rules import MOST_PAGES
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
@@ -214,6 +215,8 @@ def _render_page(community: Place, form: SortForm, refused: Refused | None, just
     loose = pile_queries.list_pages(community.id, IS_LOOSE, ScannedPage.id.not_in(asked))
     drafts = {scan.file_id: paper for paper in form.drafts.values() for scan in paper.scans}
     filed = pile_queries.list_pages(community.id, ScannedPage.file_id.in_(drafts))
+    files = [row.file for rows in (loose, *doubtful.values()) for row in rows]
+    files += [file for entry in form.entries for file in entry.list_files()]
     return render_template(
         "execution/papers/pile.html",
         community=community,
@@ -222,6 +225,7 @@ def _render_page(community: Place, form: SortForm, refused: Refused | None, just
         just_sent=just_sent,
         form=form,
         extra=format_refusal_lines(refused),
+        names=people_queries.names([file.by_id for file in files]),
         doubtful=doubtful,
         loose=loose[:MOST_PAGES],
         loose_count=len(loose),

@@ -10,6 +10,7 @@ from flask import Response, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 
 from micro_projects.community.files.rules import WIDTHS
+from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as place_queries
 from micro_projects.community.places.models import Place
 from micro_projects.execution.blueprint import bp
@@ -78,6 +79,7 @@ def prepare_form(code: str, kind: str) -> ResponseReturnValue:
             "execution/papers/printing/prepare.html",
             project=project,
             entry=entry,
+            names=people_queries.names([file.by_id for file in entry.list_files()]),
             extra=format_refusal_lines(refused),
             opened=opened,
             kind=kind,

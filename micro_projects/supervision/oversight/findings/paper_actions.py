@@ -62,6 +62,8 @@ class DisputedPaper(PersonalRecord):
         papers = sorted(list_versions(self.dispute), key=lambda paper: paper.id)
         people = {key for paper in papers for key in (paper.entered_by, paper.confirmed_by)}
         people |= {signer.person_id for paper in papers for signer in paper.signers}
+        files = file_queries.by_ids(scan.file_id for paper in papers for scan in paper.scans)
+        people |= {file.by_id for file in files.values()}
         replaced = list_papers(Paper.id.in_({paper.replaces_id for paper in papers} - {None}))
         page = render_template(
             "execution/papers/_disputed.html",
@@ -69,7 +71,7 @@ class DisputedPaper(PersonalRecord):
             code=self.code,
             by_id={paper.id: paper for paper in replaced},
             names=names(list(filter(None, people))),
-            files=file_queries.by_ids(scan.file_id for paper in papers for scan in paper.scans),
+            files=files,
             KINDS=KINDS,
             describe_values=describe_values,
             scan_width=WIDTHS[-1],
