@@ -16,7 +16,7 @@ from micro_projects.execution.facts.balances import Standing
 from micro_projects.execution.facts.outcome_queries import load_outcomes
 from micro_projects.execution.facts.outcomes import RULES
 from micro_projects.execution.on_screen.procurement import rescope_actions
-from micro_projects.execution.papers import advice, queries, review, sheets, signers
+from micro_projects.execution.papers import advice, pile_notes, queries, review, sheets, signers
 from micro_projects.execution.papers.display import describe_values
 from micro_projects.execution.papers.entry import Entry
 from micro_projects.execution.papers.forms import name_balance
@@ -125,6 +125,7 @@ class PapersPage:
             extra=format_refusal_lines(refused),
             to_confirm=self.to_confirm,
             changes=sheets.describe_changes(list(self.to_confirm.values())),
+            outstanding=pile_notes.describe_outstanding(rows),
             nearby=nearby,
             drafts=[paper for paper in rows if not paper.entered_at],
             recorded=[paper for paper in rows if paper.confirmed_at and not paper.withdraws_id],

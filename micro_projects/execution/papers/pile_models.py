@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
+from itertools import takewhile
 
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -35,6 +36,10 @@ class Pile(Base):
     def is_whole(self) -> bool:
         return all(file.is_filed for file in self.files)
 
+    def count_lacking_at_end(self) -> int:
+        """Count the files after the last one that was filed whole."""
+        return len(list(takewhile(lambda file: not file.is_filed, reversed(self.files))))
+
     def is_being_read(self, now: datetime) -> bool:
         return any(file.is_being_read(now) for file in self.files)
 
@@ -53,7 +58,10 @@ class PileFile(Base):
     """None again if its request ended before it was filed."""
     page_count: Mapped[int | None]
     filed: Mapped[str] = mapped_column(default="")
-    """The id of each page's `File` so far, with spaces between. A page that was uploaded before has 0."""
+    """The id of each page's `File` so far, with spaces between.
+
+    A page that was uploaded before has the negative of that earlier id, or 0 if it is withheld.
+    """
     refusal: Mapped[str] = mapped_column(default="")
     """As JSON, the message ids that say why it was refused, and their facts."""
 

@@ -10,13 +10,15 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 from sqlalchemy import select
 
+from micro_projects.community.files.models import File
 from micro_projects.execution.facts.rules import LABELS
-from micro_projects.execution.papers import pile_queries
+from micro_projects.execution.papers import pile_notes, pile_queries
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.papers.pile_models import Pile, PileFile
 from micro_projects.execution.papers.sheet_models import ScannedPage
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+from micro_projects.web.formatting import moment
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import Sentence, translate_message
 
@@ -24,12 +26,19 @@ _WHOLE_SHOWN = timedelta(hours=12)
 _KEPT_PAGES = N_("前%(count)d页已保存。")
 
 
+class Label(NamedTuple):
+    text: str
+    tone: str
+    note: str = ""
+
+
 class Outcome(NamedTuple):
-    """A page's name, and where it is now, as a status label."""
+    """A page's name, and where it is now, as a status label with any reason."""
 
     name: str
     label: str
     tone: str
+    note: str
 
 
 class Progress(NamedTuple):
@@ -47,8 +56,8 @@ def list_progress(place_id: int, person_id: int, now: datetime) -> list[Progress
         for pile in pile_queries.list_piles(place_id, person_id)
         if not pile.is_whole or now - pile.touched_at < _WHOLE_SHOWN
     ]
-    file_ids = [key for pile in piles for file in pile.files for key in file.file_ids]
-    labels = _label_pages(place_id, file_ids) if file_ids else {}
+    file_ids = [abs(key) for pile in piles for file in pile.files for key in file.file_ids if key]
+    labels = _label_pages(place_id, file_ids, min(pile.begun_at for pile in piles)) if file_ids else {}
     return [
         Progress(
             pile,
@@ -56,39 +65,51 @@ def list_progress(place_id: int, person_id: int, now: datetime) -> list[Progress
             [_explain_refusal(file) for file in pile.files if file.refusal],
             [file for file in pile.files if file.is_being_read(now)],
             [file for file in pile.files if not (file.is_settled or file.is_being_read(now))],
-            sum(file.file_ids.count(0) for file in pile.files),
+            sum(key <= 0 for file in pile.files for key in file.file_ids),
         )
         for pile in piles
     ]
 
 
-def _label_pages(place_id: int, file_ids: Sequence[int]) -> dict[int, tuple[str, str]]:
-    """Return the label and tone of each page, by the id of its file."""
+def _label_pages(place_id: int, file_ids: Sequence[int], since: datetime) -> dict[int, Label]:
+    """Say where each page is, by the id of its file. None was removed before `since`."""
     query = (
-        select(ScannedPage, Paper.project_id, Paper.kind, Paper.amount)
+        select(ScannedPage, File, Paper.project_id, Paper.kind, Paper.amount)
+        .join_from(ScannedPage, File, File.id == ScannedPage.file_id)
         .outerjoin(PaperScan, PaperScan.file_id == ScannedPage.file_id)
         .outerjoin(Paper, Paper.id == PaperScan.paper_id)
         .where(ScannedPage.file_id.in_(file_ids))
     )
     projects = pile_queries.load_projects(place_id)
-    labels = {0: (_("此前已经上传"), "ended")}
-    for page, project_id, kind, amount in db.session.execute(query):
+    labels, loose = {}, []
+    for page, file, project_id, kind, amount in db.session.execute(query):
         if project_id not in projects:
-            labels[page.file_id] = _("待确认是否为附件") if page.may_follow_id else _("待手动归类"), "waiting"
+            loose.append((page, file))
             continue
         paper = " · ".join(map(str, filter(None, (projects[project_id].title, _(LABELS[kind]), amount))))
-        labels[page.file_id] = paper if page.sheet_id else _("附于：%(paper)s", paper=paper), "done"
+        labels[file.id] = Label(paper if page.sheet_id else _("附于：%(paper)s", paper=paper), "done")
+    notes = pile_notes.explain_loose(loose, projects)
+    for page, file in loose:
+        text = _("待确认是否为附件") if page.may_follow_id else _("待手动归类")
+        labels[file.id] = Label(text, "waiting", notes.get(page.id, ""))
+    if removed := set(file_ids) - labels.keys():
+        for file_id, (name, at) in pile_queries.load_removals(place_id, since).items():
+            if file_id in removed:
+                note = _("%(name)s于%(when)s移除", name=name, when=moment(at))
+                labels[file_id] = Label(_("已移除"), "ended", note)
     return labels
 
 
-def _list_outcomes(file: PileFile, labels: Mapping[int, tuple[str, str]]) -> list[Outcome]:
-    return [
-        Outcome(
-            file.name if file.page_count == 1 else f"{file.name} · {_('第%(number)d页', number=number)}",
-            *labels.get(key, (_("已移除"), "ended")),
-        )
-        for number, key in enumerate(file.file_ids, 1)
-    ]
+def _list_outcomes(file: PileFile, labels: Mapping[int, Label]) -> list[Outcome]:
+    outcomes = []
+    for number, key in enumerate(file.file_ids, 1):
+        name = file.name if file.page_count == 1 else f"{file.name} · {_('第%(number)d页', number=number)}"
+        label = labels.get(abs(key), Label(_("已移除"), "ended"))
+        if key <= 0:
+            whereabouts = " · ".join(filter(None, (label.text, label.note))) if key else ""
+            label = Label(_("此前已经上传"), "ended", whereabouts)
+        outcomes.append(Outcome(name, *label))
+    return outcomes
 
 
 def _explain_refusal(file: PileFile) -> str:

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Sequence
+from datetime import datetime
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.community.audit_trail.models import SubjectRow
+from micro_projects.community.audit_trail.models import AuditEntry, SubjectRow
 from micro_projects.community.files.models import File
+from micro_projects.community.people.models import Person
 from micro_projects.execution.papers import queries
 from micro_projects.execution.papers.models import Paper, PaperScan
 from micro_projects.execution.papers.pile_models import Pile
@@ -97,3 +100,15 @@ def list_piles(place_id: int, person_id: int, *conditions: ColumnElement[bool]) 
 
 def find_sheets(codes: Collection[str]) -> Sequence[PrintedSheet]:
     return db.session.scalars(select(PrintedSheet).where(PrintedSheet.code.in_(codes))).all()
+
+
+def load_removals(place_id: int, since: datetime) -> dict[int, tuple[str, datetime]]:
+    """Return who took each page off a community's pile, and when, by the id of its file."""
+    query = (
+        select(AuditEntry.facts, Person.public_name, AuditEntry.at)
+        .join_from(AuditEntry, Person, Person.id == AuditEntry.person_id)
+        .where(
+            AuditEntry.at >= since, AuditEntry.act == "project.discard_pages", AuditEntry.place_id == place_id
+        )
+    )
+    return {json.loads(facts)["file"]: (name, at) for facts, name, at in db.session.execute(query)}

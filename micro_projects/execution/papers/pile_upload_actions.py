@@ -99,7 +99,7 @@ def _follow_on(pile: Pile, previous: Pile) -> None:
         return
     is_last = ScannedPage.file_id == previous.files[-1].file_ids[-1]
     for page, _file, _sheet in pile_queries.list_pages(pile.place_id, is_last):
-        pile.sheet_id = page.sheet_id or page.follows_id or page.may_follow_id
+        pile.sheet_id = page.nearest_sheet_id
         pile.is_doubtful = page.may_follow_id is not None
 
 
@@ -148,8 +148,16 @@ def file_part(by: Actor, place: Place, token: str, position: int, part: Part, no
     require(page_count <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
     if part.start == 0 and before and before[-1].refusal:
         pile.sheet_id = None  # the refused file may have been a sheet, and this its attachment
-    file_ids = file.file_ids + pile_actions.file_pages(by, place, pile, part.arrivals, now)
+    is_selection = len(pile.files) > 1 or part.page_count > 1
+    must_ask = is_selection and pile.sheet_id is not None and not _has_code(pile)
+    file_ids = file.file_ids + pile_actions.file_pages(by, place, pile, part.arrivals, now, must_ask=must_ask)
     file.filed, file.page_count, pile.touched_at = " ".join(map(str, file_ids)), part.page_count, now
+
+
+def _has_code(pile: Pile) -> bool:
+    """Return whether a sheet has come in this pile itself, rather than in the upload before it."""
+    is_own = ScannedPage.file_id.in_([abs(key) for file in pile.files for key in file.file_ids])
+    return bool(pile_queries.list_pages(pile.place_id, is_own, ScannedPage.sheet_id.is_not(None)))
 
 
 def refuse_file(by: Actor, place: Place, token: str, position: int, refused: Refused) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from datetime import datetime
 from functools import partial
 
@@ -35,6 +35,7 @@ from micro_projects.web.transactions import begin_write
 lazy from micro_projects.execution.papers import (
     pile_actions,
     pile_intake,
+    pile_notes,
     pile_progress,
     pile_queries,
     pile_upload_actions,
@@ -163,31 +164,6 @@ def _say_and_return(place: str, messages: list[str]) -> str:
     return url_for("projects.show_pile", place=place)
 
 
-def _explain_loose(pages: Sequence[PilePage], projects: Mapping[int, Project]) -> dict[int, str]:
-    """Say, by page id, why a page with a code is not with its draft."""
-    sheets_by_page = {row.page.id: row.sheet for row in pages if row.sheet}
-    named = Paper.id.in_([sheet.paper_id for sheet in sheets_by_page.values()])
-    papers = {paper.id: paper for paper in queries.list_papers(named)} if sheets_by_page else {}
-    notes = {}
-    for key, sheet in sheets_by_page.items():
-        if sheet.project_id is None:
-            notes[key] = _("这是立项前打印的申报表。留在这里即可，立项后会自动归入该项目。")
-            continue
-        if sheet.project_id not in projects:
-            notes[key] = _("这是其他社区的单据，请交给该社区上传。")
-            continue
-        if (paper := papers.get(sheet.paper_id or 0)) is None:
-            why = _("草稿已删除。如仍需登记，请新建一份单据。")
-        elif paper.confirmed_at:
-            why = _("这份单据已经确认。如与登记的不同，请在项目的单据页更正。")
-        elif paper.entered_at:
-            why = _("这份单据已提交核对。如归入这一页，须重新提交。")
-        else:
-            why = _("这一页已从草稿中取下。")
-        notes[key] = f"{projects[sheet.project_id].title} · {_(rules.LABELS[sheet.kind])}{_('：')}{why}"
-    return notes
-
-
 def _list_questioned(community: Place, projects: Mapping[int, Project]) -> list[Project]:
     """Return the projects in which what the reader last entered would leave a paper missing, or break a rule."""
     waiting = pile_queries.list_open_papers(community.id, queries.WAITING)
@@ -229,7 +205,8 @@ def _render_page(community: Place, form: SortForm, refused: Refused | None, just
         doubtful=doubtful,
         loose=loose[:MOST_PAGES],
         loose_count=len(loose),
-        notes=_explain_loose(loose[:MOST_PAGES], form.projects),
+        notes=pile_notes.explain_loose([(row.page, row.file) for row in loose[:MOST_PAGES]], form.projects),
+        outstanding=pile_notes.describe_outstanding(form.drafts.values(), asked),
         coded={row.file.id for row in filed if row.sheet},
         followers={row.file.id for row in filed if row.page.follows_id},
         changes=sheets.describe_changes(list(form.drafts.values())),

@@ -4,9 +4,14 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.extensions import Base
+from micro_projects.kernel.refusal import N_
 
 CODE_PREFIX = "SHEET"
 CODE_PATTERN = CODE_PREFIX + "[A-Z2-7]{16}"
+LOOSE_TITLE = N_("单据扫描页")
+"""The title of a page's file until it first joins a paper."""
+MOST_SCANS = 20
+"""Attachments join a draft by themselves only while it has fewer pages."""
 
 
 class PrintedSheet(Base):
@@ -40,4 +45,11 @@ class ScannedPage(Base):
     follows_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
     """For a page without a code, the sheet that came just before it."""
     may_follow_id: Mapped[int | None] = mapped_column(ForeignKey("printed_sheet.id"))
-    """Instead, while it could be another project's sheet whose code cannot be read. Until then the page is loose."""
+    """Instead, while it could be another project's sheet whose code cannot be read. Until then the page is loose.
+
+    Both are set if only a person can tell, because the page began a new selection of files.
+    """
+
+    @property
+    def nearest_sheet_id(self) -> int | None:
+        return self.sheet_id or self.follows_id or self.may_follow_id

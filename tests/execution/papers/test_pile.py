@@ -126,7 +126,9 @@ def test_an_attachment_follows_its_sheet_across_uploads_and_can_be_moved(approve
     payment, code = print_draft(approved, "payment", 4_000, party=papers.FIRM)
     desk = Desk(approved)
     desk.upload(shoot(code))
-    page = desk.upload(invoices.xml(), shoot(seed=1), shoot(code))
+    desk.upload(invoices.xml())
+    desk.upload(shoot(seed=1))
+    page = desk.upload(shoot(code))
     assert "有1页此前已经上传" in page.text
     sheet, invoice, _contract = (scan.file_id for scan in payment.scans)
     assert file_queries.body(db.session.get(File, invoice)) == invoices.xml()

@@ -70,7 +70,7 @@ def test_a_pile_is_filed_alike_however_it_arrives(approved, way):
     page = Desk(approved).open()
     assert [len(draft.scans) for draft in (payment, account, acceptance)] == [3, 1, 1]
     assert (len(list_loose(page)), "无法打开该照片" in page.errors) == (1, True)
-    assert "已处理8个文件，共8个；已保存6页" in page.text
+    assert "1个文件未能保存，共8个；已保存6页" in page.text
     assert "有1页此前已经上传" in page.text
 
 
@@ -159,7 +159,7 @@ def test_a_file_is_skipped_only_if_it_is_the_same_one(approved):
     again = Sender(desk.browser, files, stamp=2)
     assert again.needed == {0: 0, 1: 1}
     again.send_all()
-    assert again.list_outcomes() == ["1.jpg 待手动归类", "0.jpg 此前已经上传"]
+    assert again.list_outcomes() == ["1.jpg 待手动归类", "0.jpg 此前已经上传 · 待手动归类"]
     assert db.session.scalars(select(Pile.token)).all() == [again.pile]
 
 

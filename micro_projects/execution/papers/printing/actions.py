@@ -46,7 +46,8 @@ def adopt_early_sheet(project: Project, _by: Actor, _now: datetime) -> None:
     """Give an application that was printed before approval its draft, with any pages that have come back."""
     if not (project.proposal_id and (sheet := queries.find_early_sheet(project.proposal_id))):
         return
-    is_its_page = (ScannedPage.sheet_id == sheet.id) | (ScannedPage.follows_id == sheet.id)
+    is_attached = (ScannedPage.follows_id == sheet.id) & ScannedPage.may_follow_id.is_(None)
+    is_its_page = (ScannedPage.sheet_id == sheet.id) | is_attached
     files = [
         row.file for row in pile_queries.list_pages(project.place_id, is_its_page, pile_queries.IS_LOOSE)
     ]
