@@ -30,7 +30,8 @@ def evaluate(
     stage.until(lambda: state(stage, works[-1].code) == "evaluating", 60, "residents are asked")
     for n, work in enumerate(works):
         base = f"/projects/{work.code}"
-        for k, login in enumerate(_list_respondent_logins(stage, work.code)[:ANSWERS]):
+        logins = _list_respondent_logins(stage, work.code)[:ANSWERS]
+        for k, login in enumerate(logins):
             satisfied = k > n % 3
             stage.by(login).submit(
                 f"{base}/evaluate",
@@ -40,9 +41,10 @@ def evaluate(
         if n == 0:
             _evaluate_by_telephone(stage, base, caller)
             _evaluate_on_paper(stage, work.code)
-        if stage.app.extensions["settings"].demo:  # the draw may pick too few residents who have accounts
-            for _ in range(6 + 2 * n):
-                _evaluate_on_paper(stage, work.code)
+        # The draw may pick too few residents who have accounts.
+        is_demo = stage.app.extensions["settings"].demo
+        for _ in range(6 + 2 * n if is_demo else ANSWERS - len(logins)):
+            _evaluate_on_paper(stage, work.code)
         if n == 0 or stage.app.extensions["settings"].demo:
             page = stage.by("moderator").submit(f"{base}/evaluation/confirm", "/confirm")
             stage.step("X10", "另一人确认代录的回答", page)
