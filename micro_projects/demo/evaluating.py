@@ -42,10 +42,10 @@ def evaluate(
             _evaluate_by_telephone(stage, base, caller)
             _evaluate_on_paper(stage, work.code)
         # The draw may pick too few residents who have accounts.
-        is_demo = stage.app.extensions["settings"].demo
-        for _ in range(6 + 2 * n if is_demo else ANSWERS - len(logins)):
+        on_paper = 6 + 2 * n if stage.app.extensions["settings"].demo else ANSWERS - len(logins)
+        for _ in range(on_paper):
             _evaluate_on_paper(stage, work.code)
-        if n == 0 or stage.app.extensions["settings"].demo:
+        if n == 0 or on_paper:
             page = stage.by("moderator").submit(f"{base}/evaluation/confirm", "/confirm")
             stage.step("X10", "另一人确认代录的回答", page)
         stage.step("X10", "受邀的居民评价", f"{base}/evaluation")
