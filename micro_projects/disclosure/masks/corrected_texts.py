@@ -38,6 +38,12 @@ def list_wordings(mask: Mask, sources: Sources) -> list[tuple[str, str]]:
     return fields
 
 
+def is_corrected(mask: Mask, sources: Sources) -> bool:
+    """Return whether a correction may have rewritten the mask's record in place."""
+    source = sources[queries.get_record(mask), mask.place_id]
+    return any(kind in source.corrected_as for kind, _old, _new in _iter_edits(source, mask.place_id))
+
+
 def _iter_edits(source: Source, place_id: int) -> Iterator[tuple[str | None, str, str]]:
     """Yield the kind and the old and new texts of the corrections that may quote a record, oldest first."""
     query = select(LogEntry.log_id, LogEntry.index).filter_by(kind=ENTRY_KIND, place_id=place_id)

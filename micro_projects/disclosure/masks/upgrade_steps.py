@@ -9,6 +9,7 @@ from sqlalchemy import select
 from micro_projects.db.text_copies import get_correction_kinds
 from micro_projects.disclosure.masks import (
     actions,
+    corrected_texts,
     deadlines,
     log_entries,
     redacted_records,
@@ -16,6 +17,7 @@ from micro_projects.disclosure.masks import (
 )
 from micro_projects.disclosure.masks.models import Mask, ShownPart
 from micro_projects.disclosure.masks.rules import HIDDEN
+from micro_projects.disclosure.masks.sources import Sources
 from micro_projects.disclosure.redactions import queries as redaction_queries
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.extensions import db
@@ -69,7 +71,9 @@ def _list_correctable_masks() -> list[str]:
 
 
 def _mask_corrections(key: str, now: datetime) -> None:
-    actions.upgrade_mask(db.session.get_one(Mask, int(key)), now)
+    mask = db.session.get_one(Mask, int(key))
+    if corrected_texts.is_corrected(mask, Sources()):
+        actions.upgrade_mask(mask, now)
 
 
 STEPS = (
