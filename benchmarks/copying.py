@@ -29,7 +29,7 @@ from micro_projects.web.i18n.messages import format_message
 SHARED_TABLES = frozenset(
     "log log_key log_checkpoint log_entry log_node content_part calendar_version calendar_year calendar_day heartbeat "
     "sent_form sign_in_attempt contractor firm_mark payee_account roll_clue "
-    "policy_version site_page site_identity pile pile_file".split()
+    "policy_version site_page site_identity pile pile_file filed_page".split()
 )
 """What a district has once, or what is figured anew for each copy."""
 PERMANENT_TABLES = frozenset(

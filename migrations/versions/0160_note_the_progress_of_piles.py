@@ -38,16 +38,31 @@ def upgrade() -> None:
         sa.Column("stamp", sa.Text(), nullable=False),
         sa.Column("arrived_at", sa.DateTime(timezone=True), nullable=True),
         sa.Column("page_count", sa.Integer(), nullable=True),
-        sa.Column("filed", sa.Text(), nullable=False),
         sa.Column("refusal", sa.Text(), nullable=False),
         sa.ForeignKeyConstraint(
             ["pile_id"], ["pile.id"], name=op.f("fk_pile_file_pile_id"), ondelete="CASCADE"
         ),
         sa.PrimaryKeyConstraint("pile_id", "position", name=op.f("pk_pile_file")),
     )
+    op.create_table(
+        "filed_page",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("pile_id", sa.Integer(), nullable=False),
+        sa.Column("position", sa.Integer(), nullable=False),
+        sa.Column("file_id", sa.Integer(), nullable=True),
+        sa.Column("is_repeat", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["pile_id", "position"],
+            ["pile_file.pile_id", "pile_file.position"],
+            name=op.f("fk_filed_page_pile_id_position"),
+            ondelete="CASCADE",
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_filed_page")),
+    )
 
 
 def downgrade() -> None:
     """Revert this migration."""
+    op.drop_table("filed_page")
     op.drop_table("pile_file")
     op.drop_table("pile")

@@ -18,7 +18,7 @@ from micro_projects.disclosure.redactions.queries import load_withheld_hashes
 from micro_projects.execution.facts.rules import LABELS
 from micro_projects.execution.papers import actions, pile_queries
 from micro_projects.execution.papers.models import Paper, PaperScan, PaperTypist
-from micro_projects.execution.papers.pile_models import Pile
+from micro_projects.execution.papers.pile_models import FiledPage, Pile
 from micro_projects.execution.papers.pile_queries import PilePage
 from micro_projects.execution.papers.sheet_models import LOOSE_TITLE, MOST_SCANS, PrintedSheet, ScannedPage
 from micro_projects.execution.project.models import Project
@@ -43,8 +43,8 @@ class Arrival(NamedTuple):
 
 def file_pages(
     by: Actor, place: Place, pile: Pile, arrivals: Sequence[Arrival], now: datetime, *, must_ask: bool
-) -> list[int]:
-    """Add each coded page, and the pages that follow it, to its draft. Return them as in `PileFile.filed`.
+) -> list[FiledPage]:
+    """Add each coded page, and the pages that follow it, to its draft.
 
     A page without a code could be a sheet whose code is covered. So it waits for an answer, with all that follow it,
     while a form of another project has yet to come back. With `must_ask`, those before the first code always wait.
@@ -54,17 +54,19 @@ def file_pages(
         sheet.code: sheet for sheet in pile_queries.find_sheets([page.upload.sheet_code for page in arrivals])
     }
     digests = File.sha256.in_([page.upload.sha256 for page in arrivals])
-    seen = {row.file.sha256: row.file.id for row in pile_queries.list_pages(place.id, digests)}
-    seen |= dict.fromkeys(load_withheld_hashes(), 0)
+    seen: dict[str, int | None] = {
+        row.file.sha256: row.file.id for row in pile_queries.list_pages(place.id, digests)
+    }
+    seen |= dict.fromkeys(load_withheld_hashes())
     sheet = db.session.get(PrintedSheet, pile.sheet_id) if pile.sheet_id else None
     is_doubtful = pile.is_doubtful
     certain: list[tuple[PrintedSheet, PilePage]] = []
-    file_ids = []
+    filed = []
     for upload, has_code in arrivals:
         if has_code:
             sheet, is_doubtful, must_ask = sheets.get(upload.sheet_code), False, False
         if upload.sha256 in seen:
-            file_ids.append(-seen[upload.sha256])
+            filed.append(FiledPage(file_id=seen[upload.sha256], is_repeat=True))
             discard_after_commit(upload.token)
             continue
         is_doubtful |= must_ask or not (has_code or upload.invoice_number)
@@ -75,7 +77,7 @@ def file_pages(
             page.follows_id = page.may_follow_id
         db.session.add(page)
         seen[upload.sha256] = file.id
-        file_ids.append(file.id)
+        filed.append(FiledPage(file_id=file.id))
         if sheet and not is_doubtful:
             certain.append((sheet, PilePage(page, file, sheet if has_code else None)))
     pile.sheet_id, pile.is_doubtful = sheet.id if sheet else None, is_doubtful
@@ -90,7 +92,7 @@ def file_pages(
             if sheet not in asked and awaited <= {sheet.project_id or sheet.proposal_id}
         ]
         _add_to_drafts(by, place, _clear_doubts(cleared), now)
-    return file_ids
+    return filed
 
 
 def _clear_doubts(pages: Sequence[tuple[PrintedSheet, PilePage]]) -> Sequence[tuple[PrintedSheet, PilePage]]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from itertools import takewhile
 
-from sqlalchemy import ForeignKey
+from sqlalchemy import ForeignKey, ForeignKeyConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from micro_projects.extensions import Base
@@ -36,6 +36,10 @@ class Pile(Base):
     def is_whole(self) -> bool:
         return all(file.is_filed for file in self.files)
 
+    @property
+    def file_ids(self) -> list[int]:
+        return [page.file_id for file in self.files for page in file.pages if page.file_id]
+
     def count_lacking_at_end(self) -> int:
         """Count the files after the last one that was filed whole."""
         return len(list(takewhile(lambda file: not file.is_filed, reversed(self.files))))
@@ -57,21 +61,15 @@ class PileFile(Base):
     arrived_at: Mapped[datetime | None]
     """None again if its request ended before it was filed."""
     page_count: Mapped[int | None]
-    filed: Mapped[str] = mapped_column(default="")
-    """The id of each page's `File` so far, with spaces between.
-
-    A page that was uploaded before has the negative of that earlier id, or 0 if it is withheld.
-    """
     refusal: Mapped[str] = mapped_column(default="")
     """As JSON, the message ids that say why it was refused, and their facts."""
-
-    @property
-    def file_ids(self) -> list[int]:
-        return list(map(int, self.filed.split()))
+    pages: Mapped[list[FiledPage]] = relationship(
+        cascade="all, delete-orphan", order_by="FiledPage.id", lazy="joined"
+    )
 
     @property
     def is_filed(self) -> bool:
-        return len(self.file_ids) == self.page_count
+        return len(self.pages) == self.page_count
 
     @property
     def is_settled(self) -> bool:
@@ -82,3 +80,22 @@ class PileFile(Base):
         return (
             not self.is_settled and self.arrived_at is not None and now - self.arrived_at < _LONGEST_REQUEST
         )
+
+
+class FiledPage(Base):
+    """What became of one page of a pile's file."""
+
+    __tablename__ = "filed_page"
+    __table_args__ = (
+        ForeignKeyConstraint(
+            ["pile_id", "position"], ["pile_file.pile_id", "pile_file.position"], ondelete="CASCADE"
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    pile_id: Mapped[int]
+    position: Mapped[int]
+    file_id: Mapped[int | None]
+    """None if the page is withheld. No foreign key: the progress still says who removed the file."""
+    is_repeat: Mapped[bool] = mapped_column(default=False)
+    """Whether the page was uploaded before. `file_id` is then the earlier file."""

@@ -56,7 +56,7 @@ def list_progress(place_id: int, person_id: int, now: datetime) -> list[Progress
         for pile in pile_queries.list_piles(place_id, person_id)
         if not pile.is_whole or now - pile.touched_at < _WHOLE_SHOWN
     ]
-    file_ids = [abs(key) for pile in piles for file in pile.files for key in file.file_ids if key]
+    file_ids = [file_id for pile in piles for file_id in pile.file_ids]
     labels = _label_pages(place_id, file_ids, min(pile.begun_at for pile in piles)) if file_ids else {}
     return [
         Progress(
@@ -65,7 +65,7 @@ def list_progress(place_id: int, person_id: int, now: datetime) -> list[Progress
             [_explain_refusal(file) for file in pile.files if file.refusal],
             [file for file in pile.files if file.is_being_read(now)],
             [file for file in pile.files if not (file.is_settled or file.is_being_read(now))],
-            sum(key <= 0 for file in pile.files for key in file.file_ids),
+            sum(page.is_repeat for file in pile.files for page in file.pages),
         )
         for pile in piles
     ]
@@ -102,11 +102,11 @@ def _label_pages(place_id: int, file_ids: Sequence[int], since: datetime) -> dic
 
 def _list_outcomes(file: PileFile, labels: Mapping[int, Label]) -> list[Outcome]:
     outcomes = []
-    for number, key in enumerate(file.file_ids, 1):
+    for number, page in enumerate(file.pages, 1):
         name = file.name if file.page_count == 1 else f"{file.name} · {_('第%(number)d页', number=number)}"
-        label = labels.get(abs(key), Label(_("已移除"), "ended"))
-        if key <= 0:
-            whereabouts = " · ".join(filter(None, (label.text, label.note))) if key else ""
+        label = labels.get(page.file_id or 0, Label(_("已移除"), "ended"))
+        if page.is_repeat:
+            whereabouts = " · ".join(filter(None, (label.text, label.note))) if page.file_id else ""
             label = Label(_("此前已经上传"), "ended", whereabouts)
         outcomes.append(Outcome(name, *label))
     return outcomes
@@ -115,6 +115,6 @@ def _list_outcomes(file: PileFile, labels: Mapping[int, Label]) -> list[Outcome]
 def _explain_refusal(file: PileFile) -> str:
     why, next_step, facts = json.loads(file.refusal)
     sentences = [Sentence(msgid, facts) for msgid in (why, next_step) if msgid]
-    if file.filed:
-        sentences.append(Sentence(_KEPT_PAGES, {"count": len(file.file_ids)}))
+    if file.pages:
+        sentences.append(Sentence(_KEPT_PAGES, {"count": len(file.pages)}))
     return file.name + _("：") + (" " if language() == "en" else "").join(map(translate_message, sentences))

@@ -95,9 +95,9 @@ def _create_pile(by: Actor, place: Place, choices: Sequence[Choice], now: dateti
 
 def _follow_on(pile: Pile, previous: Pile) -> None:
     """Go on after the previous pile's last page, unless it lacks a file: that may be what comes now."""
-    if not previous.is_whole:
+    if not previous.is_whole or (last_page := previous.files[-1].pages[-1]).is_repeat:
         return
-    is_last = ScannedPage.file_id == previous.files[-1].file_ids[-1]
+    is_last = ScannedPage.file_id == last_page.file_id
     for page, _file, _sheet in pile_queries.list_pages(pile.place_id, is_last):
         pile.sheet_id = page.nearest_sheet_id
         pile.is_doubtful = page.may_follow_id is not None
@@ -140,23 +140,23 @@ def file_part(by: Actor, place: Place, token: str, position: int, part: Part, no
     """File pages, unless another request has. The files before this one must be settled."""
     pile = get_pile(by, place, token)
     file, before = pile.files[position], pile.files[:position]
-    if file.is_settled or part.start != len(file.file_ids):
+    if file.is_settled or part.start != len(file.pages):
         for arrival in part.arrivals:
             discard_after_commit(arrival.upload.token)
         return
-    page_count = sum(len(other.file_ids) for other in before) + part.page_count
+    page_count = sum(len(other.pages) for other in before) + part.page_count
     require(page_count <= MOST_PAGES, TOO_MANY_PAGES, most=MOST_PAGES)
     if part.start == 0 and before and before[-1].refusal:
         pile.sheet_id = None  # the refused file may have been a sheet, and this its attachment
     is_selection = len(pile.files) > 1 or part.page_count > 1
     must_ask = is_selection and pile.sheet_id is not None and not _has_code(pile)
-    file_ids = file.file_ids + pile_actions.file_pages(by, place, pile, part.arrivals, now, must_ask=must_ask)
-    file.filed, file.page_count, pile.touched_at = " ".join(map(str, file_ids)), part.page_count, now
+    file.pages += pile_actions.file_pages(by, place, pile, part.arrivals, now, must_ask=must_ask)
+    file.page_count, pile.touched_at = part.page_count, now
 
 
 def _has_code(pile: Pile) -> bool:
     """Return whether a sheet has come in this pile itself, rather than in the upload before it."""
-    is_own = ScannedPage.file_id.in_([abs(key) for file in pile.files for key in file.file_ids])
+    is_own = ScannedPage.file_id.in_(pile.file_ids)
     return bool(pile_queries.list_pages(pile.place_id, is_own, ScannedPage.sheet_id.is_not(None)))
 
 
