@@ -12,6 +12,8 @@ from builders.sheets import draw_sheet, join_pdfs, scan_to_pdf
 from micro_projects.community.files import pages
 from micro_projects.execution.papers.sheet_models import CODE_PATTERN
 
+pytestmark = [pytest.mark.integration, pytest.mark.essential]  # each case starts several sandboxes
+
 CODE = "SHEET" + "A" * 16
 HELVETICA = b"<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>"
 
