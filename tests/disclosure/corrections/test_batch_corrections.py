@@ -49,6 +49,7 @@ from micro_projects.web.transactions import begin_write
 from support.client import read_refusal
 from support.drawings import read_cycle, read_cycle_links
 from support.integrity_checks import findings
+from support.upgrades import run_upgrade_steps
 from support.walk.walk import walk_after_correction
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -144,7 +145,7 @@ def test_attendance_corrected_without_a_recount_is_recounted_once_staff_confirm(
     record = Unrecounted(*(getattr(record, field.name) for field in fields(record) if not field.kw_only))
     forms.correct_halfway(record, {f"present:{batch.council.member(2).id}": False})
     minutes = f"/sessions/{session.code}/minutes"
-    batch.go_to(batch.now + timedelta(minutes=5))
+    run_upgrade_steps()
     assert "赞成11、反对6" in forms.read(path).text
     assert f"/corrections/{session.code}#" in forms.read("/desk", "worker1").html
     forms.confirm("worker1", session.code)
