@@ -6,4 +6,4 @@ docs/development/architecture.md. `kernel`, `db`, `web` and `tables` are shared 
 `ops` run the system; the feature packages implement the procedure.
 """
 
-__version__ = "2.0.0"
+__version__ = "2.1.0"
