@@ -11,12 +11,14 @@ import pytest
 from click.testing import CliRunner
 
 from builders.bank import Bank
+from builders.papers import paper, record
 from micro_projects.cli.main import cli
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.simulation import (
     catalogue,
     checks,
     handover_mishaps,
+    papers,
     procedure_mishaps,
     restoring,
     tour,
@@ -26,7 +28,9 @@ from micro_projects.demo.simulation.engine import Engine
 from micro_projects.demo.simulation.installation import SUCCESSOR
 from micro_projects.demo.simulation.pages import DeadEndError, Page
 from micro_projects.demo.simulation.player import Player, Task
+from micro_projects.kernel.money import Money
 from support import ballot
+from support.founded import PASSWORD
 
 PAGE = """<main><form method="post" action="/other"></form><h2 id="here">标题</h2><form method="post" action="/save">
 <input name="title" value="坡道" required><input name="note"><textarea name="reason" required></textarea>
@@ -68,6 +72,20 @@ def test_open_records_are_counted_in_the_database(inside, clock, founded):
     works.to_execution().paid("advance", 4_000)
     expected = {"cycle: open", "project: executing", "project duty: deliver", "unsent payment: ¥4,000.00"}
     assert expected <= set(checks.list_open_records())
+
+
+@pytest.mark.founded
+def test_a_player_says_that_a_missing_contract_does_not_exist(inside, clock, founded):
+    works = Bank(inside, clock, founded).begin()
+    works.oversee()
+    works.born(Money.yuan(30_000), "works")
+    record(works, paper(works, "payment", yuan=26_000))
+    player = Player("worker1", browser(inside), clock)
+    player.submit(player.open("/sign-in"), "/sign-in", {"login": "worker1", "password": PASSWORD})
+    (task,) = (task for task in player.list_tasks() if task.url.endswith("#open"))
+    papers.enter_papers(SimpleNamespace(papers={task.code: {}}), player, task, {})
+    assert task not in player.list_tasks()
+    assert "此前没有合同记录" in player.open(f"/projects/{task.code}").response.text
 
 
 @pytest.mark.parametrize("seed", [12, 13])

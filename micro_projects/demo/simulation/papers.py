@@ -80,7 +80,7 @@ def enter_papers(world: World, player: Player, task: Task, answers: Answers) -> 
 def _deny_missing(player: Player, page: Page) -> Page:
     """Say that the papers which a mishap left missing do not exist."""
     form = require_form(page, "/papers/answers")
-    return player.send(form, {name: "no" for name in form.fields if name.endswith("-exists")})
+    return player.confirm(player.send(form, {name: "no" for name in form.fields if name.endswith("-exists")}))
 
 
 def _add_invoice(paper: dict[str, str]) -> dict[str, str]:
