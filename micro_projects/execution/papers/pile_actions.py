@@ -54,7 +54,7 @@ def file_pages(
         sheet.code: sheet for sheet in pile_queries.find_sheets([page.upload.sheet_code for page in arrivals])
     }
     digests = File.sha256.in_([page.upload.sha256 for page in arrivals])
-    seen: dict[str, int | None] = {
+    seen: dict[bytes, int | None] = {
         row.file.sha256: row.file.id for row in pile_queries.list_pages(place.id, digests)
     }
     seen |= dict.fromkeys(load_withheld_hashes())
